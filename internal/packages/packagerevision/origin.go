@@ -8,10 +8,10 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Annotations by which wheel deploy knows its revisions.
+// Annotations that wheel deploy sets on its revisions.
 const (
-	// SourceAnnotation records which local files a revision was made from, and by which push. The stored files cannot tell, because the
-	// functions of a package may have changed them.
+	// SourceAnnotation records the local files and the push that a revision was created from. The stored files may
+	// differ, because package functions can change them.
 	SourceAnnotation = "package.wheelwright.dev/source"
 	// ReleaseNameAnnotation records --release-name, because forgetting the flag in a later run would replace the release.
 	ReleaseNameAnnotation = "package.wheelwright.dev/release-name"
@@ -19,7 +19,7 @@ const (
 	TargetNamespaceAnnotation = "package.wheelwright.dev/target-namespace"
 )
 
-// Source is the value of SourceAnnotation for a revision that has the files with this hash.
+// Source returns the value of SourceAnnotation for a revision that has the files with this hash.
 func Source(hash string, revision *v1alpha1.PackageRevision) string {
 	return fmt.Sprintf("%s/%s/%d", hash, revision.Spec.Resources, len(revision.Spec.Tasks))
 }

@@ -7,7 +7,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Needs returns the revisions that this one needs: its upstream, for the next upgrade, and what tasks name that were not carried out.
+// Needs returns the revisions that a revision depends on: its upstream, for the next upgrade, and the references of its
+// pending tasks.
 func Needs(revision *v1alpha1.PackageRevision) []string {
 	tasks := revision.Spec.Tasks
 	names := NamedBy(tasks[min(len(tasks), int(revision.Status.Tasks)):])
@@ -18,7 +19,7 @@ func Needs(revision *v1alpha1.PackageRevision) []string {
 	return slices.Compact(names)
 }
 
-// NamedBy returns the revisions that tasks name.
+// NamedBy returns the revisions that tasks refer to.
 func NamedBy(tasks []v1alpha1.Task) []string {
 	var names []string
 	for _, task := range tasks {
@@ -34,12 +35,13 @@ func NamedBy(tasks []v1alpha1.Task) []string {
 	return names
 }
 
-// IsNamed reports whether one of the names refers to a published revision, by its own name or by that of its contents.
+// IsNamed reports whether one of the names refers to a published revision, either directly or through its contents.
 func IsNamed(revision *v1alpha1.PackageRevision, names []string) bool {
 	return slices.Contains(names, revision.Name) || slices.Contains(names, revision.Status.Resources)
 }
 
-// CheckNew refuses tasks that make a new package, where the package has a revision with a number: their result would replace it.
+// CheckNew rejects tasks that create a new package if the package already has a numbered revision, which their result
+// would replace.
 func CheckNew(spec v1alpha1.PackageRevisionSpec, siblings []v1alpha1.PackageRevision) error {
 	if slices.ContainsFunc(spec.Tasks, func(task v1alpha1.Task) bool { return task.Edit != nil || task.Upgrade != nil }) {
 		return nil

@@ -1,4 +1,3 @@
-// Package packagerevision answers the questions about PackageRevisions that the hub and its clients share.
 package packagerevision
 
 import (
@@ -10,7 +9,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// VersionAnnotation holds the version of a revision that the hub made for a git tag such as web/v1.2.3. Such a revision is published and can be an
+// VersionAnnotation holds the version of a revision that the hub created for a git tag such as web/v1.2.3. Such a revision is published and can be an
 // upstream, but it has neither a number nor a publishTimestamp, so no Space delivers it and it never counts as the latest.
 const VersionAnnotation = "package.wheelwright.dev/version"
 
@@ -42,7 +41,7 @@ func isPublished(lifecycle v1alpha1.Lifecycle) bool {
 	return lifecycle == v1alpha1.Published || lifecycle == v1alpha1.DeletionProposed
 }
 
-// CompareVersions orders two versions by the rules of semantic versioning. Those that break the rules come first.
+// CompareVersions orders two versions by the rules of semantic versioning. Invalid versions sort first.
 func CompareVersions(a, b string) int {
 	parse := func(text string) *semver.Version {
 		if parsed, err := semver.NewVersion(text); err == nil {
