@@ -10,11 +10,11 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/content"
 )
 
-// Check refuses objects that the API server would refuse, because fields are of another type or missing. The error names the file and the line. Objects
-// whose kinds are not known pass, and so do those for tools alone. Fields that are not known pass too: newer clusters may have them.
+// Check rejects objects with missing or mistyped fields, as the API server would. The error names the file and line.
+// Unknown kinds and local config pass. Unknown fields pass too, because newer clusters may have them.
 func (s *Schemas) Check(resources []*content.Resource) error {
 	for _, resource := range resources {
-		if resource.IsLocal() || resource.GetKind() == content.KptfileName || strings.HasSuffix(resource.Group(), "config.k8s.io") { // for tools
+		if resource.IsLocal() || resource.GetKind() == content.KptfileName || strings.HasSuffix(resource.Group(), "config.k8s.io") { // local config
 			continue
 		}
 		for _, path := range [][]string{{"apiVersion"}, {"kind"}, {"metadata", "name"}} {
@@ -29,7 +29,7 @@ func (s *Schemas) Check(resources []*content.Resource) error {
 	return nil
 }
 
-// problem is what is wrong with a value. Its path is built on the way back up, so that valid objects need none.
+// problem describes an invalid value. Its path is built on the way back up, so that valid objects need none.
 type problem struct {
 	node     *yaml.Node
 	path     string
@@ -39,7 +39,7 @@ type problem struct {
 // check returns the first problem of a value whose path has the given length.
 func check(node *yaml.Node, expected shape, pathLength int) *problem {
 	node = lookup(node)
-	if pathLength > content.MaxPath { // aliases can lead further down than the text
+	if pathLength > content.MaxPath { // aliases can nest deeper than the source text
 		return &problem{node: node, describe: func(string) string { return "the value is too deep" }}
 	}
 	if node.Tag == yaml.NodeTagNull {

@@ -1,7 +1,3 @@
-// Package schema knows the fields of the objects in a package: from Kubernetes' own schema, from that of Wheelwright, and from the CRDs in the
-// package.
-//
-// schema.go finds schemas, shape.go says what an API server expects of a value, and check.go checks objects against that.
 package schema
 
 import (
@@ -19,8 +15,8 @@ import (
 	"wheelwright.dev/wheelwright/manifests"
 )
 
-// Schemas has the schemas for one package. Those of CRDs are not registered in the library, which keeps them for the whole process and so for
-// all packages.
+// Schemas holds the schemas for one package. CRD schemas are not registered with kyaml, whose global registry would
+// leak them to other packages.
 type Schemas struct {
 	custom map[string]*customSchema // by apiVersion and kind
 }
@@ -31,10 +27,10 @@ type customSchema struct {
 	converted func() *openapi.ResourceSchema
 }
 
-// own are the schemas of Wheelwright's kinds, which never change while the program runs.
-var own = sync.OnceValue(func() map[string]*customSchema {
+// ownSchemas returns the schemas of Wheelwright's kinds, which are loaded once.
+var ownSchemas = sync.OnceValue(func() map[string]*customSchema {
 	crds, err := manifests.FS.ReadFile("hub/crds.yaml")
-	if err != nil { // it is part of the program
+	if err != nil { // the file is embedded
 		panic(err)
 	}
 	resources, err := content.Parse("crds.yaml", string(crds))
@@ -64,7 +60,7 @@ func Load(files content.Files) (*Schemas, error) {
 
 // New reads the CRDs among the objects.
 func New(resources []*content.Resource) *Schemas {
-	known := maps.Clone(own())
+	known := maps.Clone(ownSchemas())
 	maps.Copy(known, customSchemas(resources))
 	return &Schemas{custom: known}
 }
@@ -99,7 +95,7 @@ func convert(node *yaml.Node) *openapi.ResourceSchema {
 	return &openapi.ResourceSchema{Schema: converted}
 }
 
-// Of returns the schema that merges use for the object, or nil where none is known.
+// Of returns the schema that merges use for the object, or nil if none is known.
 func (s *Schemas) Of(resource *content.Resource) *openapi.ResourceSchema {
 	if schema := s.custom[resource.GetApiVersion()+" "+resource.GetKind()]; schema != nil {
 		return schema.converted()
@@ -123,8 +119,8 @@ func Elements(schema *openapi.ResourceSchema) *openapi.ResourceSchema {
 	return schema.Elements()
 }
 
-// ListKeys returns the fields that tell the elements of a list apart, the simplest choice first, or nothing where the list is one value.
-// Several fields are only needed where elements have the same first one, such as a port that is served by TCP and UDP.
+// ListKeys returns the candidate merge keys of a list, simplest first, or nil if the list is atomic. A composite key is
+// needed only if elements share the first field, such as a port served over both TCP and UDP.
 func ListKeys(schema *openapi.ResourceSchema) [][]string {
 	if schema == nil || schema.Schema == nil {
 		return nil

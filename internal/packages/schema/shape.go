@@ -25,7 +25,7 @@ import (
 
 const numberOrString = "number or string"
 
-// shape is what an API server expects of a value.
+// shape describes the type that an API server expects for a value.
 type shape interface {
 	// jsonType is a type of OpenAPI, numberOrString, or "" for any.
 	jsonType() string
@@ -119,7 +119,7 @@ func mergedMappings(value *yaml.Node) []*yaml.Node {
 	return []*yaml.Node{value}
 }
 
-// requiredFields are fields that every supported API server demands. Kubernetes' OpenAPI schema is no source for them: it also marks
+// requiredFields are fields that every supported API server demands. Kubernetes' OpenAPI schema cannot be used: it also marks
 // fields as required that have a default or may be empty.
 var requiredFields = map[reflect.Type][]string{
 	reflect.TypeFor[appsv1.DeploymentSpec]():                        {"selector", "template"},
@@ -160,19 +160,19 @@ func shapeOfType(goType reflect.Type) *builtinShape {
 	if known, ok := builtinShapes.Load(goType); ok {
 		return known.(*builtinShape)
 	}
-	made := &builtinShape{goType: goType, name: jsonTypeOf(goType), fields: map[string]reflect.Type{}}
-	if made.name == "object" && goType.Kind() == reflect.Struct {
+	result := &builtinShape{goType: goType, name: jsonTypeOf(goType), fields: map[string]reflect.Type{}}
+	if result.name == "object" && goType.Kind() == reflect.Struct {
 		for i := range goType.NumField() {
 			field := goType.Field(i)
 			if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "" {
-				made.fields[name] = field.Type
+				result.fields[name] = field.Type
 			} else if field.Anonymous {
-				maps.Copy(made.fields, shapeOfType(field.Type).fields)
+				maps.Copy(result.fields, shapeOfType(field.Type).fields)
 			}
 		}
 	}
-	builtinShapes.Store(goType, made)
-	return made
+	builtinShapes.Store(goType, result)
+	return result
 }
 
 func jsonTypeOf(goType reflect.Type) string {
