@@ -83,7 +83,7 @@ func unsupported(hook, advice string) error {
 func waveOf(object *content.Resource) (int32, error) {
 	text, isSet := object.GetAnnotations()[WaveAnnotation]
 	if !isSet && object.IsChartHook {
-		weight, _ := strconv.ParseInt(object.GetAnnotations()[helmWeightAnnotation], 10, 32) // Helm takes an invalid one for 0
+		weight, _ := strconv.ParseInt(object.GetAnnotations()[helmWeightAnnotation], 10, 32) // Helm treats an invalid weight as 0
 		return int32(weight), nil
 	}
 	if !isSet {

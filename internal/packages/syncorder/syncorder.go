@@ -1,5 +1,3 @@
-// Package syncorder sorts the plain objects of a package into steps, by Argo CD's sync waves and hooks. The hub and the command line both use
-// it, so they refuse the same packages.
 package syncorder
 
 import (
@@ -15,8 +13,8 @@ import (
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 )
 
-// MaxSteps follows from the limit of a component's dependsOn: each step depends on all earlier ones, since one that a revision does not change
-// is healthy all along.
+// MaxSteps follows from the size limit of a component's dependsOn. Each step must depend on all earlier ones, because a
+// step that a revision leaves unchanged stays healthy and would not block.
 const MaxSteps = 17
 
 // Position is when a step is delivered.
@@ -39,7 +37,7 @@ func (p Position) Compare(other Position) int {
 	return cmp.Or(cmp.Compare(p.Phase, other.Phase), cmp.Compare(p.Wave, other.Wave), cmp.Compare(last(p), last(other)))
 }
 
-// Name is that of the step's component.
+// Name returns the name of the step's component.
 func (p Position) Name() string {
 	switch {
 	case p.Jobs:
@@ -52,7 +50,7 @@ func (p Position) Name() string {
 	return "objects"
 }
 
-// Step is what is delivered together. Jobs run in the order of Objects.
+// Step is a group of objects that are delivered together. Jobs run in the order of Objects.
 type Step struct {
 	Position
 	Objects []*content.Resource

@@ -60,7 +60,7 @@ func TestObjectsAreSortedIntoSteps(t *testing.T) {
 			"presync-objects=db presync=migrate wave-1=issuers,ca objects=late wave1=web",
 		},
 		"Argo CD's hook overrides Helm's": {object("Job", "name: migrate", hook("PreSync"), "helm.sh/hook: pre-install"), "presync=migrate"},
-		"Helm 2's CRD hook is none":       {object("CustomResourceDefinition", "name: issuers", "helm.sh/hook: crd-install"), "objects=issuers"},
+		"Helm 2's CRD hook is ignored":    {object("CustomResourceDefinition", "name: issuers", "helm.sh/hook: crd-install"), "objects=issuers"},
 	} {
 		if got, err := describe(test.text); err != nil || got != test.want {
 			t.Errorf("%s: got %q (%v), want %q", name, got, err, test.want)
@@ -68,7 +68,7 @@ func TestObjectsAreSortedIntoSteps(t *testing.T) {
 	}
 }
 
-func TestOtherHooksAreRefusedByName(t *testing.T) {
+func TestStepsErrors(t *testing.T) {
 	var manyWaves string
 	for i := range MaxSteps + 1 {
 		manyWaves += object("Service", fmt.Sprint("name: s", i), wave(i))
@@ -97,7 +97,7 @@ func TestOtherHooksAreRefusedByName(t *testing.T) {
 	}
 }
 
-func TestAnnotationsThatDoLessAreWarnedOf(t *testing.T) {
+func TestWarnings(t *testing.T) {
 	objects, err := content.Parse("all.yaml", object("Application", "name: own", wave(1))+object("Secret", "name: key", hook("PreSync"))+object("Job", "name: a", hook("PreSync")))
 	got := Warnings(objects)
 	if err != nil || len(got) != 2 || !strings.HasSuffix(got[0], "Application.core.wheelwright.dev own") || !strings.HasSuffix(got[1], "stay afterwards: Secret key") {
