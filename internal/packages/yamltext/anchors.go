@@ -9,7 +9,8 @@ import (
 
 var anchorComment = regexp.MustCompile(`:\s+&\S+\s+(#.*?)\s*$`)
 
-// FixAnchorComments gives the comment of a line such as "labels: &shared # why" to its key. The parser gives it to a later line.
+// FixAnchorComments attaches the comment of a line such as "labels: &shared # why" to its key. The parser attaches it
+// to a later line.
 func FixAnchorComments(document *yaml.Node, text string) {
 	if !strings.Contains(text, " &") {
 		return

@@ -7,8 +7,9 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 )
 
-// Patch changes the text of a YAML document, which has LF line ends and was parsed as old, so that it says want. The parser does not
-// tell where values end or comments are, so the result is a best guess: callers must parse it and compare.
+// Patch edits the text of a YAML document so that it parses as want. The text must have LF line endings and parse as
+// old. The parser does not report where values end or comments are, so the result is best effort: callers must parse it
+// and compare.
 func Patch(text string, old, want *yaml.Node) string {
 	p := &patcher{text: text, lines: slices.AppendSeq(make([]string, 0, strings.Count(text, "\n")+1), strings.Lines(strings.TrimSuffix(text, "\n")+"\n"))}
 	root, wanted := old.Content[0], want.Content[0]
@@ -67,24 +68,24 @@ func (p *patcher) start(e entry, limit int) int {
 	return max(at, limit)
 }
 
-// place is where an entry is: its comments from start, itself from line, and what follows it from tail to end.
-type place struct{ start, line, tail, end int }
+// span locates an entry. Its head comments begin at start and its content at line. Trailing lines run from tail to end.
+type span struct{ start, line, tail, end int }
 
 // collection patches a block mapping or list.
 func (p *patcher) collection(old, want *yaml.Node, from, to int) []string {
 	entries := entriesOf(old)
-	indent, places := indentOf(p.lines[p.line(entries[0])]), make([]place, len(entries))
+	indent, spans := indentOf(p.lines[p.line(entries[0])]), make([]span, len(entries))
 	for i := len(entries) - 1; i >= 0; i-- {
-		at := place{start: p.start(entries[i], from), line: p.line(entries[i]), tail: to, end: to}
+		at := span{start: p.start(entries[i], from), line: p.line(entries[i]), tail: to, end: to}
 		if at.line < from || at.line >= to {
 			return nil
 		}
 		for at.tail > at.line+1 && isGap(p.lines[at.tail-1]) && indentOf(p.lines[at.tail-1]) <= indent {
 			at.tail--
 		}
-		places[i], to = at, at.start
+		spans[i], to = at, at.start
 	}
-	out := append(make([]string, 0, places[len(places)-1].end-from+4), p.lines[from:to]...)
+	out := append(make([]string, 0, spans[len(spans)-1].end-from+4), p.lines[from:to]...)
 	last, kept := len(entries)-1, make([]bool, len(entries))
 	var trailer []string // what follows the last entry stays last
 	for _, step := range align(entries, want) {
@@ -94,7 +95,7 @@ func (p *patcher) collection(old, want *yaml.Node, from, to int) []string {
 			out = append(out, rewrite(nil, nil, step.foot(), indent, false)...)
 			continue
 		}
-		before, at := entries[step.from], places[step.from]
+		before, at := entries[step.from], spans[step.from]
 		out = append(out, rewrite(p.lines[at.start:at.line], before.head(), step.head(), indent, true)...)
 		body := p.entry(before, step.entry, at.line, at.tail)
 		if body == nil {
@@ -108,12 +109,12 @@ func (p *patcher) collection(old, want *yaml.Node, from, to int) []string {
 		}
 	}
 	if !kept[last] {
-		trailer = rewrite(p.lines[places[last].tail:places[last].end], entries[last].foot(), nil, indent, false)
+		trailer = rewrite(p.lines[spans[last].tail:spans[last].end], entries[last].foot(), nil, indent, false)
 	}
 	return append(out, trailer...)
 }
 
-// entry patches one entry without the comments above and below it. It returns nil if the entry has to be encoded anew.
+// entry patches one entry without the comments above and below it. It returns nil if the entry has to be re-encoded.
 func (p *patcher) entry(old, want entry, from, to int) []string {
 	switch {
 	case Identical(old.value, want.value) && old.key.LineComment == want.key.LineComment:
@@ -143,7 +144,7 @@ func (p *patcher) entry(old, want entry, from, to int) []string {
 	return out
 }
 
-// inline patches an entry whose value is a scalar, an alias or in brackets.
+// inline patches an entry whose value is a scalar, an alias or a flow collection.
 func (p *patcher) inline(old, want entry, from, to int) []string {
 	if old.value.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0 || strings.Contains(want.value.Value, "\n") ||
 		old.value.Kind == yaml.ScalarNode && old.value.Style == 0 && old.value.Value == "" ||
@@ -158,11 +159,11 @@ func (p *patcher) inline(old, want entry, from, to int) []string {
 	} else {
 		s.skip("-")
 	}
-	before, value := s.text[:s.at], s.value(old.value, want.value)
+	before, value := s.text[:s.pos], s.value(old.value, want.value)
 	if s.failed {
 		return nil
 	}
-	rest, below, _ := strings.Cut(s.text[s.at:], "\n")
+	rest, below, _ := strings.Cut(s.text[s.pos:], "\n")
 	rest = withComment(rest+"\n", lineComment(old.key, old.value), lineComment(want.key, want.value))
 	return slices.Collect(strings.Lines(before + value + rest + below))
 }

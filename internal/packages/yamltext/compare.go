@@ -10,7 +10,7 @@ import (
 // Identical reports whether the values are equal with their comments and anchors. Style and the order of fields do not count.
 func Identical(a, b *yaml.Node) bool { return compare(a, b, true) }
 
-// Equal reports whether the values mean the same.
+// Equal reports whether the values are semantically equal.
 func Equal(a, b *yaml.Node) bool { return compare(a, b, false) }
 
 func compare(a, b *yaml.Node, strict bool) bool {
@@ -20,7 +20,7 @@ func compare(a, b *yaml.Node, strict bool) bool {
 	if !strict {
 		a, b = Flatten(Resolve(a)), Flatten(Resolve(b))
 	}
-	if a.Kind != b.Kind || len(a.Content) != len(b.Content) || strict && !sameNotes(a, b) {
+	if a.Kind != b.Kind || len(a.Content) != len(b.Content) || strict && !sameCommentsAndAnchor(a, b) {
 		return false
 	}
 	switch a.Kind {
@@ -38,7 +38,7 @@ func compare(a, b *yaml.Node, strict bool) bool {
 				}
 				key, value = inB(a.Content[i].Value)
 			}
-			if key == nil || strict && !sameNotes(a.Content[i], key) || !compare(a.Content[i+1], value, strict) {
+			if key == nil || strict && !sameCommentsAndAnchor(a.Content[i], key) || !compare(a.Content[i+1], value, strict) {
 				return false
 			}
 		}
@@ -48,7 +48,7 @@ func compare(a, b *yaml.Node, strict bool) bool {
 	}
 }
 
-func sameNotes(a, b *yaml.Node) bool {
+func sameCommentsAndAnchor(a, b *yaml.Node) bool {
 	return a.Anchor == b.Anchor && a.LineComment == b.LineComment && a.HeadComment == b.HeadComment && a.FootComment == b.FootComment
 }
 
@@ -108,7 +108,7 @@ func Flatten(node *yaml.Node) *yaml.Node {
 	return &flat
 }
 
-// Lookup returns the key and the value of a field, or nil where there is none.
+// Lookup returns the key and the value of a field, or nil if there is none.
 func Lookup(mapping *yaml.Node, name string) (key, value *yaml.Node) {
 	if mapping == nil {
 		return nil, nil
@@ -121,10 +121,10 @@ func Lookup(mapping *yaml.Node, name string) (key, value *yaml.Node) {
 	return nil, nil
 }
 
-// Fields returns Lookup for one mapping, which takes no longer where that has very many fields.
+// Fields returns a Lookup function for one mapping. It indexes large mappings for constant-time lookups.
 func Fields(mapping *yaml.Node) func(name string) (key, value *yaml.Node) {
-	const many = 64
-	if mapping == nil || len(mapping.Content) < many {
+	const indexThreshold = 64
+	if mapping == nil || len(mapping.Content) < indexThreshold {
 		return func(name string) (key, value *yaml.Node) { return Lookup(mapping, name) }
 	}
 	index := make(map[string]int, len(mapping.Content)/2)
@@ -146,7 +146,7 @@ func Comments(nodes ...*yaml.Node) []string {
 	var collect func(nodes []*yaml.Node)
 	collect = func(nodes []*yaml.Node) {
 		for _, node := range nodes {
-			if !sameNotes(node, noKey) {
+			if !sameCommentsAndAnchor(node, noKey) {
 				lines = append(lines, commentLines(node.HeadComment, node.LineComment, node.FootComment)...)
 			}
 			collect(node.Content)
@@ -160,7 +160,7 @@ func Comments(nodes ...*yaml.Node) []string {
 func commentLines(comments ...string) (lines []string) {
 	for _, comment := range comments {
 		for line := range strings.Lines(comment) {
-			if line = strings.TrimSpace(line); line != "" && line[0] != '#' { // the encoder adds the sign too
+			if line = strings.TrimSpace(line); line != "" && line[0] != '#' { // the encoder adds the # too
 				lines = append(lines, "# "+line)
 			} else if line != "" {
 				lines = append(lines, line)

@@ -18,7 +18,8 @@ func Encode(node *yaml.Node, lists yaml.SequenceIndentStyle) (string, error) {
 	return string(text), err
 }
 
-// appendSimple writes what functions mostly set, much faster than the encoder: mappings of plain words, or a list of one.
+// appendSimple is a fast path for the values that functions usually set: mappings of plain words, or a one-element
+// list.
 func appendSimple(text []byte, node *yaml.Node, indent string) ([]byte, bool) {
 	switch {
 	case !isBare(node) || len(node.Content) == 0:
@@ -41,7 +42,7 @@ func appendSimple(text []byte, node *yaml.Node, indent string) ([]byte, bool) {
 	return text, ok
 }
 
-func isBare(node *yaml.Node) bool { return node.Style == 0 && sameNotes(node, noKey) }
+func isBare(node *yaml.Node) bool { return node.Style == 0 && sameCommentsAndAnchor(node, noKey) }
 
 var word = regexp.MustCompile(`^\w[\w./:-]{0,99}$`)
 
@@ -91,7 +92,7 @@ func forEncoder(node *yaml.Node, inFlow bool) *yaml.Node {
 // isBlock reports whether the value is a mapping or list with an entry per line.
 func isBlock(node *yaml.Node) bool { return len(node.Content) > 0 && node.Style&yaml.FlowStyle == 0 }
 
-// lineComment returns the comment on the line of a field, which the parser gives to the key or to the value.
+// lineComment returns the comment on the line of a field, which the parser attaches to the key or to the value.
 func lineComment(key, value *yaml.Node) string {
 	if key.LineComment == value.LineComment {
 		return strings.Join(commentLines(key.LineComment), " ")
@@ -138,7 +139,7 @@ func scalarJSON(node *yaml.Node) (string, error) {
 		}
 		var number float64
 		if err := node.Decode(&number); err != nil {
-			return "", fmt.Errorf("%s is no number: %w", node.Value, err)
+			return "", fmt.Errorf("%s is not a number: %w", node.Value, err)
 		}
 		text, err := json.Marshal(number)
 		return string(text), err

@@ -24,7 +24,7 @@ func entriesOf(node *yaml.Node) []entry {
 	return entries
 }
 
-// name is what an entry is recognized by after a change.
+// name returns the key that matches an entry across a change.
 func (e entry) name() string {
 	if e.key != noKey {
 		return e.key.Value

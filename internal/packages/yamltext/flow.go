@@ -10,73 +10,73 @@ import (
 func PatchJSON(text string, old, want *yaml.Node) string {
 	s := &scanner{text: text, json: true}
 	s.skip("")
-	before, value := text[:s.at], s.value(old.Content[0], want.Content[0])
-	return before + value + text[s.at:]
+	before, value := text[:s.pos], s.value(old.Content[0], want.Content[0])
+	return before + value + text[s.pos:]
 }
 
-// scanner reads the text of scalars and of values in brackets, guided by their parsed nodes.
+// scanner reads the text of scalars and flow collections, guided by their parsed nodes.
 type scanner struct {
 	text   string
-	at     int
+	pos    int
 	json   bool
 	failed bool
 	// depth counts the open brackets. Inside them, more scalars need quotes.
 	depth int
 }
 
-// skip passes white space and comments, and at most one of the given signs.
-func (s *scanner) skip(signs string) {
-	for s.at < len(s.text) {
-		switch c := s.text[s.at]; {
+// skip consumes whitespace, comments and at most one of the delimiters.
+func (s *scanner) skip(delimiters string) {
+	for s.pos < len(s.text) {
+		switch c := s.text[s.pos]; {
 		case c == '#':
 			s.until("\n")
 			continue
-		case strings.IndexByte(signs, c) >= 0:
-			signs = ""
+		case strings.IndexByte(delimiters, c) >= 0:
+			delimiters = ""
 		case !strings.ContainsRune(" \t\n", rune(c)):
 			return
 		}
-		s.at++
+		s.pos++
 	}
 }
 
 func (s *scanner) until(stops string) {
-	for s.at < len(s.text) && strings.IndexByte(stops, s.text[s.at]) < 0 {
-		s.at++
+	for s.pos < len(s.text) && strings.IndexByte(stops, s.text[s.pos]) < 0 {
+		s.pos++
 	}
 }
 
 func (s *scanner) take(prefix string) bool {
-	found := strings.HasPrefix(s.text[s.at:], prefix)
+	found := strings.HasPrefix(s.text[s.pos:], prefix)
 	if found {
-		s.at += len(prefix)
+		s.pos += len(prefix)
 	}
 	return found
 }
 
-// value passes the text of old, and returns that of want.
+// value consumes the text of old, and returns the text for want.
 func (s *scanner) value(old, want *yaml.Node) string {
-	start := s.at
+	start := s.pos
 	for s.take("&") || s.take("!") {
 		s.until(" \t\n")
 		s.skip("")
 	}
-	alike := old.Kind == want.Kind && old.Anchor == want.Anchor
+	same := old.Kind == want.Kind && old.Anchor == want.Anchor
 	switch {
 	case old.Kind == yaml.AliasNode:
-		s.failed, alike = s.failed || !s.take("*"+old.Value), alike && old.Value == want.Value
+		s.failed, same = s.failed || !s.take("*"+old.Value), same && old.Value == want.Value
 	case old.Kind == yaml.ScalarNode:
 		s.scalar(old)
-		alike = alike && sameScalar(old, want)
-	case alike && len(old.Content) > 0 && len(want.Content) > 0:
-		properties := s.text[start:s.at]
+		same = same && sameScalar(old, want)
+	case same && len(old.Content) > 0 && len(want.Content) > 0:
+		properties := s.text[start:s.pos]
 		return properties + s.collection(old, want)
 	default:
 		s.collection(old, old)
-		alike = alike && len(old.Content) == len(want.Content)
+		same = same && len(old.Content) == len(want.Content)
 	}
-	if alike {
-		return s.text[start:s.at]
+	if same {
+		return s.text[start:s.pos]
 	}
 	return s.encode(want, "")
 }
@@ -85,7 +85,7 @@ func (s *scanner) scalar(node *yaml.Node) {
 	switch {
 	case s.take(`"`):
 		for s.until(`"\`); s.take(`\`); s.until(`"\`) {
-			s.at = min(s.at+1, len(s.text))
+			s.pos = min(s.pos+1, len(s.text))
 		}
 		s.take(`"`)
 	case s.take("'"):
@@ -97,9 +97,9 @@ func (s *scanner) scalar(node *yaml.Node) {
 	}
 }
 
-// collection patches a mapping or list in brackets. Entries keep the separators before them.
+// collection patches a flow mapping or list. Entries keep the separators before them.
 func (s *scanner) collection(old, want *yaml.Node) string {
-	start := s.at
+	start := s.pos
 	if !s.take("{") && !s.take("[") {
 		s.failed = true
 		return ""
@@ -115,9 +115,9 @@ func (s *scanner) collection(old, want *yaml.Node) string {
 	}
 	gaps, texts := make([]string, len(entries)), make([]string, len(entries))
 	for i, entry := range entries {
-		end := s.at
+		end := s.pos
 		s.skip(",")
-		from := s.at
+		from := s.pos
 		if entry.key != noKey {
 			s.value(entry.key, entry.key)
 			s.skip(":")
@@ -125,21 +125,21 @@ func (s *scanner) collection(old, want *yaml.Node) string {
 		if wanted[i] == nil {
 			wanted[i] = entry.value
 		}
-		gaps[i], texts[i] = s.text[end:from], s.text[from:s.at]
+		gaps[i], texts[i] = s.text[end:from], s.text[from:s.pos]
 		texts[i] += s.value(entry.value, wanted[i])
 	}
-	end := s.at
+	end := s.pos
 	if s.skip(","); !s.take("}") && !s.take("]") {
 		s.failed = true
 	}
 	if len(entries) == 0 {
-		return s.text[start:s.at]
+		return s.text[start:s.pos]
 	}
 	var out strings.Builder
 	out.WriteString(s.text[start:start+1] + gaps[0])
 	separator, margin := ", ", ""
-	if at := strings.LastIndexByte(gaps[len(gaps)-1], '\n'); at >= 0 {
-		margin = gaps[len(gaps)-1][at+1:]
+	if pos := strings.LastIndexByte(gaps[len(gaps)-1], '\n'); pos >= 0 {
+		margin = gaps[len(gaps)-1][pos+1:]
 		separator = ",\n" + margin
 	}
 	for i, step := range steps {
@@ -159,7 +159,7 @@ func (s *scanner) collection(old, want *yaml.Node) string {
 			out.WriteString(s.encode(step.value, margin))
 		}
 	}
-	return out.String() + s.text[end:s.at]
+	return out.String() + s.text[end:s.pos]
 }
 
 // encode writes a value without its own comments. JSON with a margin takes several lines.

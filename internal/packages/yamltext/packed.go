@@ -54,13 +54,13 @@ func Pack(document *yaml.Node, sizeHint int) Packed {
 	return Packed{nodes, string(data)}
 }
 
-// Unpack returns new nodes, some lines further down.
+// Unpack returns a fresh node tree, with line numbers offset by lines.
 func (p Packed) Unpack(lines int) *yaml.Node {
 	u := unpacker{data: p.Data, lines: lines, nodes: make([]yaml.Node, p.Nodes), children: make([]*yaml.Node, p.Nodes-1)}
 	return u.node()
 }
 
-// unpacker has what is left of the data, and of the memory for the nodes.
+// unpacker holds the remaining data and the preallocated nodes.
 type unpacker struct {
 	data     string
 	lines    int

@@ -1,7 +1,3 @@
-// Package yamltext changes YAML and JSON text and keeps the bytes of everything that the change does not touch.
-//
-// text.go splits files into documents, compare.go compares values, block.go and flow.go patch the two styles of YAML, and encode.go
-// writes values that have no text yet.
 package yamltext
 
 import "strings"
@@ -67,7 +63,7 @@ func isGap(line string) bool {
 	return line == "" || line[0] == '#'
 }
 
-// IsCRLF reports whether the first line ends as on Windows.
+// IsCRLF reports whether the first line ends with CRLF.
 func IsCRLF(text string) bool {
 	at := strings.IndexByte(text, '\n')
 	return at > 0 && text[at-1] == '\r'
