@@ -1,4 +1,5 @@
-// Package bytecache has a cache for large values that are needed several times in quick succession.
+// Package bytecache provides a size-bounded LRU cache for large values that are needed several times in quick
+// succession. Start with New.
 package bytecache
 
 import (
