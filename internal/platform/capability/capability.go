@@ -1,5 +1,6 @@
-// Package capability names the features that an agent may lack. Agents ignore signed fields that they do not know, so they advertise
-// their capabilities in a ClusterClaim, and the hub withholds content that needs a missing one.
+// Package capability names the features that an agent may lack. Agents ignore unknown signed fields, so they advertise
+// their capabilities in a ClusterClaim, and the hub withholds content that needs a missing one. Start with Claim and
+// Missing.
 package capability
 
 import (
@@ -26,13 +27,13 @@ const (
 	Secrets = "secrets"
 	// IgnoreFields: the agent honors spec.ignoreFields of a Component.
 	IgnoreFields = "ignore-fields"
-	// Diagnostics: the agent answers the question Cause.
+	// Diagnostics: the agent answers the Cause query.
 	Diagnostics = "diagnostics"
 	// DataPatches: traits can patch outputs with strategic merge patches and JSON patches.
 	DataPatches = "data-patches"
 	// DeletionProtection: the agent honors spec.deletionProtection of a Component.
 	DeletionProtection = "deletion-protection"
-	// FullNames: fromDependency finds a Component whose name does not start with that of its Application.
+	// FullNames: fromDependency finds a Component whose name does not start with its Application's name.
 	FullNames = "full-names"
 	// Steps: the agent runs the workflow step definitions of a snapshot.
 	Steps = "steps"
@@ -86,10 +87,10 @@ var supported = []string{
 	HelmTests,
 }
 
-// Claim is the value of the ClusterClaim for this build.
+// Claim returns the value of the ClusterClaim for this build.
 func Claim() string { return strings.Join(supported, ",") }
 
-// Context is context.capabilities of a workflow.
+// Context returns context.capabilities of a workflow.
 func Context() map[string]any {
 	context := make(map[string]any, len(supported))
 	for _, name := range supported {
