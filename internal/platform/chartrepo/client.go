@@ -1,5 +1,3 @@
-// Package chartrepo downloads Helm charts from HTTP repositories and OCI registries, with bounds on size. It writes no files, unlike
-// Helm's downloader, so any number of downloads can run at once.
 package chartrepo
 
 import (
@@ -21,7 +19,7 @@ type Client struct {
 	MaxChartSize int64
 }
 
-// InvalidError is a mistake in the reference to a chart, so a retry does not help.
+// InvalidError reports an invalid chart reference. Retrying does not help.
 type InvalidError struct{ Err error }
 
 func (e InvalidError) Error() string { return e.Err.Error() }

@@ -9,20 +9,20 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// Version is what the index of a repository says of a version of a chart.
+// Version is a chart version's entry in a repository index.
 type Version struct {
 	Version, Digest string
 	URLs            []string
 }
 
-// Find looks up a version or a range in an index. It decodes the entry of one chart alone: large repositories have hundreds. YAML can take
-// all memory, so a server calls it in a worker process.
+// Find looks up a version or a range in an index. It decodes only the named chart's entries, because large repositories
+// have hundreds of charts. YAML can exhaust memory, so servers call it in a worker process.
 func Find(content []byte, name, version string) (Version, error) {
-	var whole struct{ Entries map[string]yamlv3.Node }
+	var raw struct{ Entries map[string]yamlv3.Node }
 	var versions repo.ChartVersions
-	err := yamlv3.Unmarshal(content, &whole)
+	err := yamlv3.Unmarshal(content, &raw)
 	if err == nil {
-		entries := whole.Entries[name]
+		entries := raw.Entries[name]
 		expand(&entries)
 		if content, err = yamlv3.Marshal(&entries); err == nil {
 			err = yaml.Unmarshal(content, &versions)
@@ -31,7 +31,7 @@ func Find(content []byte, name, version string) (Version, error) {
 	if err != nil {
 		return Version{}, fmt.Errorf("the index of its repository is invalid: %w", err)
 	}
-	index := repo.IndexFile{Entries: map[string]repo.ChartVersions{name: sound(versions)}}
+	index := repo.IndexFile{Entries: map[string]repo.ChartVersions{name: validVersions(versions)}}
 	index.SortEntries()
 	entry, err := index.Get(name, version)
 	if err != nil {
@@ -40,7 +40,7 @@ func Find(content []byte, name, version string) (Version, error) {
 	return Version{Version: entry.Version, Digest: entry.Digest, URLs: entry.URLs}, nil
 }
 
-// expand puts what aliases refer to in their place.
+// expand replaces aliases with their targets.
 func expand(node *yamlv3.Node) {
 	node.Anchor = ""
 	for i, part := range node.Content {
@@ -51,8 +51,8 @@ func expand(node *yamlv3.Node) {
 	}
 }
 
-// sound leaves out entries that Helm's own code cannot hold.
-func sound(versions repo.ChartVersions) repo.ChartVersions {
+// validVersions drops the entries that Helm's index code cannot handle.
+func validVersions(versions repo.ChartVersions) repo.ChartVersions {
 	var kept repo.ChartVersions
 	for _, version := range versions {
 		if version == nil || version.Metadata == nil {

@@ -23,7 +23,7 @@ func SplitOCI(address, version string) (chart, reference string, err error) {
 // tagOf writes the + of a version as _, as Helm does, because a tag cannot have it.
 func tagOf(version string) string { return strings.ReplaceAll(version, "+", "_") }
 
-// fromListedRegistry fetches a chart that an index lists with an oci:// URL. Credentials go to the repository's own host alone.
+// fromListedRegistry fetches a chart that an index lists with an oci:// URL. Credentials are sent only to the repository's host.
 func (c *Client) fromListedRegistry(ctx context.Context, repository, address, version string) (archive []byte, manifests []string, err error) {
 	chart, reference, err := SplitOCI(address, version)
 	if err != nil {
@@ -31,8 +31,8 @@ func (c *Client) fromListedRegistry(ctx context.Context, repository, address, ve
 	}
 	host, _, _ := strings.Cut(strings.TrimPrefix(chart, OCIPrefix), "/")
 	client := *c
-	home, err := url.Parse(repository)
-	if isPlain := c.PlainHTTP != nil && c.PlainHTTP(host); err != nil || home.Host != host || isPlain && home.Scheme != "http" {
+	repoURL, err := url.Parse(repository)
+	if isPlain := c.PlainHTTP != nil && c.PlainHTTP(host); err != nil || repoURL.Host != host || isPlain && repoURL.Scheme != "http" {
 		client.Username, client.Password = "", ""
 	}
 	if archive, manifests, err = client.FromRegistry(ctx, chart, reference); err != nil {

@@ -39,8 +39,8 @@ func (c *Client) registry(chart string) (*remote.Repository, error) {
 	return repository, nil
 }
 
-// FromRegistry fetches a packed chart from an OCI registry, and the digests of the manifests that lead to it. Helm's own client reads
-// whatever a registry sends, for as long as it sends it; this one knows sizes beforehand and checks digests.
+// FromRegistry fetches a chart archive from an OCI registry, and the digests of the manifests that lead to it. Unlike
+// Helm's client, which reads without limit, it checks sizes up front and verifies digests.
 func (c *Client) FromRegistry(ctx context.Context, chart, version string) (archive []byte, manifests []string, err error) {
 	repository, err := c.registry(chart)
 	if err != nil {
@@ -51,7 +51,7 @@ func (c *Client) FromRegistry(ctx context.Context, chart, version string) (archi
 		return nil, nil, err
 	}
 	if layer.Size > c.MaxChartSize {
-		return nil, nil, fmt.Errorf("%w: it has %d bytes; at most %d are taken", outbound.ErrTooLarge, layer.Size, c.MaxChartSize)
+		return nil, nil, fmt.Errorf("%w: it has %d bytes; at most %d are allowed", outbound.ErrTooLarge, layer.Size, c.MaxChartSize)
 	}
 	archive, err = content.FetchAll(ctx, repository, layer)
 	return archive, manifests, err
@@ -90,20 +90,20 @@ type ociManifest struct {
 }
 
 func readManifest(ctx context.Context, repository *remote.Repository, reference string) (*ociManifest, error) {
-	described, body, err := repository.Manifests().FetchReference(ctx, reference)
+	descriptor, body, err := repository.Manifests().FetchReference(ctx, reference)
 	if err != nil {
 		return nil, err
 	}
 	defer body.Close()
-	if described.Size > maxManifestSize {
-		return nil, fmt.Errorf("its manifest has %d bytes; at most %d are taken", described.Size, maxManifestSize)
+	if descriptor.Size > maxManifestSize {
+		return nil, fmt.Errorf("its manifest has %d bytes; at most %d are allowed", descriptor.Size, maxManifestSize)
 	}
-	read, err := content.ReadAll(body, described)
+	data, err := content.ReadAll(body, descriptor)
 	if err != nil {
 		return nil, err
 	}
-	manifest := &ociManifest{digest: described.Digest.String()}
-	if err := json.Unmarshal(read, manifest); err != nil {
+	manifest := &ociManifest{digest: descriptor.Digest.String()}
+	if err := json.Unmarshal(data, manifest); err != nil {
 		return nil, fmt.Errorf("its manifest is invalid: %w", err)
 	}
 	return manifest, nil

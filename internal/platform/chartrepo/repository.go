@@ -16,7 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/outbound"
 )
 
-// maxIndexSize bounds a repository's index. Those of large public repositories have some 20 MiB.
+// maxIndexSize bounds a repository's index. Large public indexes are about 20 MiB.
 const maxIndexSize = 50 << 20
 
 // FromRepository fetches the packed chart that an entry of a repository's index describes.
@@ -58,14 +58,14 @@ func (c *Client) Index(ctx context.Context, repository string) ([]byte, error) {
 	return content, nil
 }
 
-// Get fetches what is at address. Credentials go to the repository's own host alone.
+// Get downloads address. Credentials are sent only to the repository's host.
 func (c *Client) Get(ctx context.Context, repository, address string, limit int64) ([]byte, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return nil, errors.New("its URL is invalid")
 	}
-	if home, err := url.Parse(repository); err == nil && c.Username != "" &&
-		request.URL.Scheme == home.Scheme && request.URL.Host == home.Host {
+	if repoURL, err := url.Parse(repository); err == nil && c.Username != "" &&
+		request.URL.Scheme == repoURL.Scheme && request.URL.Host == repoURL.Host {
 		request.SetBasicAuth(c.Username, c.Password)
 	}
 	response, err := c.HTTP.Do(request)
