@@ -1,4 +1,5 @@
-// Package connection reads the kubeconfig as kubectl does, with the --kubeconfig and --as flags of this run of wheel.
+// Package connection loads the kubeconfig as kubectl does, honoring wheel's --kubeconfig and --as flags. Call Use once,
+// and then Context for each connection.
 package connection
 
 import (
