@@ -1,5 +1,5 @@
-// Package goflags has the one set of flags that the project compiles with. The flags are part of the key of Go's build cache, so any
-// other set compiles all dependencies again. The Makefile exports the same values.
+// Package goflags defines the project's build flags, in Args and Env. The flags are part of Go's build cache key, so
+// any other set recompiles all dependencies. The Makefile exports the same values.
 package goflags
 
 import (
