@@ -1,4 +1,5 @@
-// Package helmschema validates the values of a chart. Unlike Helm's validator, it downloads nothing and reads no local files.
+// Package helmschema validates the values of a chart. Unlike Helm's validator, it downloads nothing and reads no local
+// files. Validate is the entry point.
 package helmschema
 
 import (
@@ -14,8 +15,8 @@ import (
 
 const schemaURL = "file:///values.schema.json"
 
-// Validate checks values against the schemas of a chart and its enabled subcharts. It returns the URL of the first referenced document that
-// is missing, and the caller asks again with it. hint says what to do about an invalid schema.
+// Validate checks values against the schemas of a chart and its enabled subcharts. If a referenced document is missing,
+// it returns the URL, and the caller retries with that document. hint is appended to errors about an invalid schema.
 func Validate(loaded *chart.Chart, overrides map[string]any, documents map[string][]byte, hint string) (missing string, err error) {
 	loader := &schemaLoader{documents: documents, hint: hint}
 	values, err := chartutil.CoalesceValues(loaded, overrides)
