@@ -1,5 +1,5 @@
 // Package helmvalues keeps the Go types of the numbers in a chart's values, which JSON loses. Templates can tell them apart: Helm reads
-// the numbers in a values file as float64, and whole numbers in --set as int64.
+// the numbers in a values file as float64, and whole numbers in --set as int64. Integers records the types, and WithTypes restores them.
 package helmvalues
 
 import (
