@@ -1,4 +1,5 @@
-// Package installation defines the layout that 'make install' writes. All paths are relative to bin/wheel, so an installation can be moved.
+// Package installation defines the layout that 'make install' writes. All paths are relative to bin/wheel, so an
+// installation can be moved. Start with Find.
 package installation
 
 import (
