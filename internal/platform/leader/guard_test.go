@@ -34,16 +34,16 @@ func TestGuard(t *testing.T) {
 		refused      bool
 	}{
 		{"before any lease", 0, "PATCH", other, 200, false},
-		{"the lease is made", 0, "POST", strings.TrimSuffix(lease, "/agent"), 201, false},
-		{"while it is held", 9 * time.Second, "PATCH", other, 200, false},
-		{"it is renewed", 0, "PUT", lease, 200, false},
-		{"for as long again", 9 * time.Second, "DELETE", other, 200, false},
-		{"a renewal that is refused is none", 0, "PUT", lease, 409, false},
-		{"it is old", time.Second, "PATCH", other, 200, true},
-		{"reading goes on", 0, "GET", other, 200, false},
-		{"long ago", time.Hour, "POST", other, 200, true},
-		{"it is taken up again", 0, "PUT", lease, 200, false},
-		{"and holds", time.Second, "POST", other, 200, false},
+		{"lease created", 0, "POST", strings.TrimSuffix(lease, "/agent"), 201, false},
+		{"write while held", 9 * time.Second, "PATCH", other, 200, false},
+		{"lease renewed", 0, "PUT", lease, 200, false},
+		{"write after renewal", 9 * time.Second, "DELETE", other, 200, false},
+		{"renewal rejected", 0, "PUT", lease, 409, false},
+		{"write after expiry", time.Second, "PATCH", other, 200, true},
+		{"read after expiry", 0, "GET", other, 200, false},
+		{"write long after expiry", time.Hour, "POST", other, 200, true},
+		{"lease reacquired", 0, "PUT", lease, 200, false},
+		{"write after reacquiring", time.Second, "POST", other, 200, false},
 	} {
 		now, status = now.Add(step.after), step.status
 		if err := do(step.method, step.path); errors.Is(err, errNotLeading) != step.refused {

@@ -15,25 +15,27 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 )
 
-// Lock is the lease of an election. It records no events: logs and the lease itself say who leads, and a restart writes nothing else.
+// Lock is a leader election lock. It records no events, so that a restart writes only the lease. The logs and the lease
+// show the leader.
 type Lock struct {
 	resourcelock.LeaseLock
-	// Owner is what the lease goes with. It has it from the beginning: a process that outlives its owner by a moment makes the lease anew.
+	// Owner lets the lease be garbage collected. It is set on creation, because a process that briefly outlives its
+	// owner recreates the lease.
 	Owner []metav1.OwnerReference
 }
 
-// NewLock makes the lock of the lease of that name. A single slow answer must not cost the lead, so requests get half of deadline, which
-// is how long a leader tries to renew.
+// NewLock returns the lock for a lease. Requests time out after half the renew deadline, so that one slow response does
+// not lose leadership.
 func NewLock(config *rest.Config, lease types.NamespacedName, deadline time.Duration) (*Lock, error) {
 	config = rest.CopyConfig(config)
 	config.Timeout = deadline / 2
 	leases, err := coordinationv1client.NewForConfig(config)
 	if err != nil {
-		return nil, fmt.Errorf("making the client of Lease %s: %w", lease, err)
+		return nil, fmt.Errorf("creating the client for Lease %s: %w", lease, err)
 	}
 	host, err := os.Hostname()
 	if err != nil {
-		return nil, fmt.Errorf("finding a name for the holder of Lease %s: %w", lease, err)
+		return nil, fmt.Errorf("determining the holder identity for Lease %s: %w", lease, err)
 	}
 	return &Lock{LeaseLock: resourcelock.LeaseLock{
 		LeaseMeta:  metav1.ObjectMeta{Namespace: lease.Namespace, Name: lease.Name},
@@ -51,6 +53,6 @@ func (l *Lock) Create(ctx context.Context, record resourcelock.LeaderElectionRec
 	if _, err := l.Client.Leases(lease.Namespace).Create(ctx, lease, metav1.CreateOptions{}); err != nil {
 		return err
 	}
-	_, _, err := l.Get(ctx) // an update is made of what was read
+	_, _, err := l.Get(ctx) // Update needs the lease that Get caches
 	return err
 }

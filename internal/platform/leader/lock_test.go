@@ -8,9 +8,9 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 )
 
-// Somebody deletes the lease, as the garbage collector does when an addon leaves, and its holder makes it anew: it goes with its owner
-// all the same.
-func TestTheLeaseAlwaysHasItsOwner(t *testing.T) {
+// The garbage collector deletes the lease when the addon is removed. If the holder recreates it, it must have its owner
+// reference again.
+func TestRecreatedLeaseKeepsOwner(t *testing.T) {
 	leases := fake.NewClientset().CoordinationV1()
 	lock := &Lock{
 		LeaseLock: resourcelock.LeaseLock{LeaseMeta: metav1.ObjectMeta{Namespace: "system", Name: "agent"}, Client: leases},
@@ -28,7 +28,7 @@ func TestTheLeaseAlwaysHasItsOwner(t *testing.T) {
 			t.Fatal(err)
 		}
 		if *lease.Spec.HolderIdentity != holder+" again" || len(lease.OwnerReferences) != 1 {
-			t.Errorf("the lease of the %s is %+v", holder, lease)
+			t.Errorf("holder %s: lease = %+v", holder, lease)
 		}
 		if err := leases.Leases("system").Delete(t.Context(), "agent", metav1.DeleteOptions{}); err != nil {
 			t.Fatal(err)
