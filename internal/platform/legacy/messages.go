@@ -1,5 +1,6 @@
-// Package legacy reads from messages what earlier releases stored in no field. The wording here is that of those releases, and must not
-// follow changes of the current messages. Callers read the field first.
+// Package legacy recovers state that earlier releases stored only in messages. The wording is frozen at those releases,
+// and must not follow changes to current messages. Each function, such as IsReferral, is the fallback for one status
+// field, which callers read first.
 package legacy
 
 import (
