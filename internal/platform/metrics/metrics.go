@@ -1,5 +1,3 @@
-// Package metrics declares the Prometheus metrics of hub and agent. No label has a cluster or a component as its value, so that the number of
-// series does not grow with them.
 package metrics
 
 import (
@@ -55,13 +53,13 @@ func (s *Set) histogram(name, help string, buckets []float64, labels ...string) 
 	return histogram
 }
 
-// Collector has all metrics of the set. It calls observe for the gauges of each scrape. An error fails the scrape, because missing series would
+// Collector returns a collector for all metrics of the set. It calls observe for the gauges of each scrape. An error fails the scrape, because missing series would
 // resolve alerts.
 func (s *Set) Collector(observe func(Report) error) prometheus.Collector {
 	return collector{s, observe}
 }
 
-// Serve exports the set until ctx ends. Only the leader calls it: other replicas would duplicate series and alerts. If several managers
+// Serve exports the set until ctx is done. Only the leader calls it: other replicas would duplicate series and alerts. If several managers
 // share a process, as in tests, the first one is exported.
 func (s *Set) Serve(ctx context.Context, registry prometheus.Registerer, observe func(Report) error) error {
 	collector := s.Collector(observe)
@@ -91,11 +89,11 @@ func (c collector) Describe(descs chan<- *prometheus.Desc) {
 
 func (c collector) Collect(series chan<- prometheus.Metric) {
 	err := c.observe(func(gauge Gauge, value float64, labels ...string) {
-		one, err := prometheus.NewConstMetric(gauge.desc, prometheus.GaugeValue, value, labels...)
+		metric, err := prometheus.NewConstMetric(gauge.desc, prometheus.GaugeValue, value, labels...)
 		if err != nil {
-			one = prometheus.NewInvalidMetric(gauge.desc, err)
+			metric = prometheus.NewInvalidMetric(gauge.desc, err)
 		}
-		series <- one
+		series <- metric
 	})
 	if err != nil {
 		series <- prometheus.NewInvalidMetric(c.set.gauges[0].desc, err)

@@ -26,7 +26,7 @@ func (r *scrapingRegistry) Register(collector prometheus.Collector) error {
 	return nil
 }
 
-func TestOnlyALeaderExportsMetrics(t *testing.T) {
+func TestOnlyLeaderExportsMetrics(t *testing.T) {
 	for _, failure := range []error{nil, errors.New("the cache is not filled")} {
 		ctx, resign := context.WithCancel(t.Context())
 		registry := &scrapingRegistry{Registry: prometheus.NewRegistry(), resign: resign}
