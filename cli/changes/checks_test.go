@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-func TestChecksAreShownAwaitedAndSimulated(t *testing.T) {
+func TestChecks(t *testing.T) {
 	world := simulation.New(rand.New(rand.NewPCG(1, 1)))
 	base := world.Add("shop", "", 0, nil)
 	world.Add("dev", "shop", 1, nil)
@@ -29,7 +29,7 @@ func TestChecksAreShownAwaitedAndSimulated(t *testing.T) {
 	}
 	var out strings.Builder
 	if err := Simulate(&out, world.Facts(order), order, Chances{}); err != nil || !strings.Contains(out.String(), "All stages have the change") {
-		t.Errorf("the simulation says %v: %s", err, &out)
+		t.Errorf("Simulate returned %v: %s", err, &out)
 	}
 	pass := func(minutes int) {
 		for range minutes {

@@ -1,4 +1,4 @@
-// Package changes is for people who bring changes through a fleet: it shows ChangeOrders, and what they are made of.
-//
-// hub.go reads and changes them, plan.go and view.go show them, report.go writes their log, and simulate.go tries one without a fleet.
+// Package changes implements the command line's operations on ChangeOrders and Spaces. Start at Hub, which reads and
+// updates them. plan.go and view.go print an order, report.go its log, and simulate.go runs it against a simulated
+// fleet.
 package changes

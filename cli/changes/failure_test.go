@@ -10,7 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestAnOrderHasFailedWhenOnlyAFixHelps(t *testing.T) {
+func TestHasFailed(t *testing.T) {
 	for name, row := range map[string]struct {
 		reason    string
 		tolerated int32
@@ -20,7 +20,7 @@ func TestAnOrderHasFailedWhenOnlyAFixHelps(t *testing.T) {
 		"unhealthy":       {condition.ReasonUnhealthy, 0, true, "retry fix -n"},
 		"a conflict":      {condition.ReasonConflicts, 0, true, "retry fix --space prod -n"},
 		"tolerated":       {condition.ReasonConflicts, 1, false, "retry fix --space prod -n"},
-		"on its way":      {condition.ReasonProgressing, 0, false, "why space prod"},
+		"progressing":     {condition.ReasonProgressing, 0, false, "why space prod"},
 		"a closed window": {condition.ReasonWindowClosed, 0, false, "why space prod"},
 	} {
 		order, tolerated := &v1alpha1.ChangeOrder{}, intstr.FromInt32(row.tolerated)
@@ -34,7 +34,7 @@ func TestAnOrderHasFailedWhenOnlyAFixHelps(t *testing.T) {
 			t.Errorf("%s: failed: %t, next: %s", name, HasFailed(order), Next(order))
 		}
 		if order.Generation++; HasFailed(order) {
-			t.Errorf("%s: it has failed by an outdated status", name)
+			t.Errorf("%s: a stale status counts as failed", name)
 		}
 	}
 }

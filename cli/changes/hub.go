@@ -23,7 +23,7 @@ import (
 // Hub works on the ChangeOrders and Spaces in a namespace of the hub.
 type Hub struct {
 	packages.Hub
-	// DryRun has the API server check every change, and keep none.
+	// DryRun makes every write a server-side dry run.
 	DryRun bool
 }
 
@@ -43,12 +43,13 @@ func (h Hub) key(name string) client.ObjectKey {
 	return client.ObjectKey{Namespace: h.Namespace, Name: name}
 }
 
-// Facts reads what decisions about an order rest on.
-func (h Hub) Facts(ctx context.Context, of *v1alpha1.ChangeOrder) (gate.Facts, error) {
-	return order.Gather(ctx, withoutWindows{h.Client}, of, time.Now())
+// Facts gathers the input for gate decisions about an order.
+func (h Hub) Facts(ctx context.Context, changeOrder *v1alpha1.ChangeOrder) (gate.Facts, error) {
+	return order.Gather(ctx, withoutWindows{h.Client}, changeOrder, time.Now())
 }
 
-// withoutWindows reads no ChangeWindows where the caller may not: they concern the whole fleet. The hub reads them in any case.
+// withoutWindows treats a forbidden list of ChangeWindows as empty, since they are fleet-wide. The hub still enforces
+// them.
 type withoutWindows struct{ client.Reader }
 
 // List implements client.Reader.
@@ -60,9 +61,9 @@ func (r withoutWindows) List(ctx context.Context, list client.ObjectList, option
 	return err
 }
 
-// Plan accepts an order as the hub does, without keeping anything.
-func (h Hub) Plan(ctx context.Context, of *v1alpha1.ChangeOrder) (*v1alpha1.ChangeOrder, error) {
-	facts, err := h.Facts(ctx, of)
+// Plan accepts an order as the hub would, without storing anything.
+func (h Hub) Plan(ctx context.Context, changeOrder *v1alpha1.ChangeOrder) (*v1alpha1.ChangeOrder, error) {
+	facts, err := h.Facts(ctx, changeOrder)
 	if err != nil {
 		return nil, err
 	}
@@ -74,46 +75,46 @@ func (h Hub) Plan(ctx context.Context, of *v1alpha1.ChangeOrder) (*v1alpha1.Chan
 	if err != nil {
 		return nil, err
 	}
-	planned := of.DeepCopy()
+	planned := changeOrder.DeepCopy()
 	planned.Status = *status
 	return h.Decide(ctx, planned)
 }
 
-// Decide says what would become of an order as it is given, by the hub's own rules.
-func (h Hub) Decide(ctx context.Context, of *v1alpha1.ChangeOrder) (*v1alpha1.ChangeOrder, error) {
-	facts, err := h.Facts(ctx, of)
-	if err != nil || of.Status.Workflow == nil {
-		return of, err
+// Decide returns the order with the status that the hub would compute for it.
+func (h Hub) Decide(ctx context.Context, changeOrder *v1alpha1.ChangeOrder) (*v1alpha1.ChangeOrder, error) {
+	facts, err := h.Facts(ctx, changeOrder)
+	if err != nil || changeOrder.Status.Workflow == nil {
+		return changeOrder, err
 	}
-	made := gate.Decide(facts)
-	decided := of.DeepCopy()
-	decided.Status = made.Status(facts)
+	decision := gate.Decide(facts)
+	decided := changeOrder.DeepCopy()
+	decided.Status = decision.Status(facts)
 	return decided, nil
 }
 
 // Create creates an order, and waits until the hub has planned it.
-func (h Hub) Create(ctx context.Context, made *v1alpha1.ChangeOrder) (*v1alpha1.ChangeOrder, error) {
+func (h Hub) Create(ctx context.Context, changeOrder *v1alpha1.ChangeOrder) (*v1alpha1.ChangeOrder, error) {
 	if h.DryRun {
-		if err := h.Client.Create(ctx, made.DeepCopy(), client.DryRunAll); err != nil {
-			return nil, fmt.Errorf("creating ChangeOrder %s: %w", made.Name, err)
+		if err := h.Client.Create(ctx, changeOrder.DeepCopy(), client.DryRunAll); err != nil {
+			return nil, fmt.Errorf("creating ChangeOrder %s: %w", changeOrder.Name, err)
 		}
-		return h.Plan(ctx, made)
+		return h.Plan(ctx, changeOrder)
 	}
-	if err := h.Client.Create(ctx, made); err != nil {
-		return nil, fmt.Errorf("creating ChangeOrder %s: %w", made.Name, err)
+	if err := h.Client.Create(ctx, changeOrder); err != nil {
+		return nil, fmt.Errorf("creating ChangeOrder %s: %w", changeOrder.Name, err)
 	}
-	planned, err := h.Await(ctx, made, func(now *v1alpha1.ChangeOrder) bool {
-		return now.Status.Phase != "" && now.Status.ObservedGeneration >= made.Generation
+	planned, err := h.Await(ctx, changeOrder, func(current *v1alpha1.ChangeOrder) bool {
+		return current.Status.Phase != "" && current.Status.ObservedGeneration >= changeOrder.Generation
 	})
 	if err != nil {
-		err = h.Demote(ctx, made, err)
+		err = h.Demote(ctx, changeOrder, err)
 	}
 	return planned, err
 }
 
-// Change changes the spec of an order, and waits until the hub has looked at it. The change is made anew where somebody else was faster, such as the hub
-// itself. An approval or a promotion counts once it is stored, so it is no failure if the hub has not looked at it in time.
-func (h Hub) Change(ctx context.Context, name string, change func(*v1alpha1.ChangeOrder) error) (*v1alpha1.ChangeOrder, error) {
+// Change updates an order's spec, with retries on conflict, and waits for the hub to observe it. An approval or
+// promotion is effective once stored, so a timeout is not an error for these.
+func (h Hub) Change(ctx context.Context, name string, mutate func(*v1alpha1.ChangeOrder) error) (*v1alpha1.ChangeOrder, error) {
 	var before, next *v1alpha1.ChangeOrder
 	var options []client.PatchOption
 	if h.DryRun {
@@ -124,7 +125,7 @@ func (h Hub) Change(ctx context.Context, name string, change func(*v1alpha1.Chan
 			return err
 		}
 		next = before.DeepCopy()
-		if err := change(next); err != nil {
+		if err := mutate(next); err != nil {
 			return err
 		}
 		return h.Client.Patch(ctx, next, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), options...)
@@ -135,26 +136,26 @@ func (h Hub) Change(ctx context.Context, name string, change func(*v1alpha1.Chan
 	if h.DryRun {
 		return h.Decide(ctx, next)
 	}
-	seen, err := h.Await(ctx, next, func(now *v1alpha1.ChangeOrder) bool {
-		return now.Status.ObservedGeneration >= next.Generation || now.Status.Phase.HasEnded()
+	seen, err := h.Await(ctx, next, func(current *v1alpha1.ChangeOrder) bool {
+		return current.Status.ObservedGeneration >= next.Generation || current.Status.Phase.HasEnded()
 	})
-	if err != nil && letsGo(before.Spec, next.Spec) {
+	if err != nil && advances(before.Spec, next.Spec) {
 		return next, nil
 	}
 	return seen, err
 }
 
-// Await follows an order until something holds of it.
-func (h Hub) Await(ctx context.Context, of *v1alpha1.ChangeOrder, holds func(*v1alpha1.ChangeOrder) bool) (*v1alpha1.ChangeOrder, error) {
-	latest, errDone := of, errors.New("done")
-	err := h.Follow(ctx, of.Name, func(now *v1alpha1.ChangeOrder) error {
-		if latest = now; holds(now) {
+// Await watches an order until done returns true.
+func (h Hub) Await(ctx context.Context, changeOrder *v1alpha1.ChangeOrder, done func(*v1alpha1.ChangeOrder) bool) (*v1alpha1.ChangeOrder, error) {
+	latest, errDone := changeOrder, errors.New("done")
+	err := h.Follow(ctx, changeOrder.Name, func(current *v1alpha1.ChangeOrder) error {
+		if latest = current; done(current) {
 			return errDone
 		}
 		return nil
 	})
 	if ctx.Err() != nil {
-		return latest, fmt.Errorf("ChangeOrder %s: %s (%w)", of.Name, Message(latest), ctx.Err())
+		return latest, fmt.Errorf("ChangeOrder %s: %s (%w)", changeOrder.Name, Message(latest), ctx.Err())
 	}
 	if !errors.Is(err, errDone) {
 		return nil, err
@@ -162,21 +163,21 @@ func (h Hub) Await(ctx context.Context, of *v1alpha1.ChangeOrder, holds func(*v1
 	return latest, nil
 }
 
-// Follow tells of an order as it is, and of each change.
-func (h Hub) Follow(ctx context.Context, name string, tell func(*v1alpha1.ChangeOrder) error) error {
-	return kinds.Follow(ctx, kinds.ChangeOrder, h.Client, h.key(name), tell)
+// Follow calls notify with the current order and after each change.
+func (h Hub) Follow(ctx context.Context, name string, notify func(*v1alpha1.ChangeOrder) error) error {
+	return kinds.Follow(ctx, kinds.ChangeOrder, h.Client, h.key(name), notify)
 }
 
-// Message is what an order says of itself.
-func Message(of *v1alpha1.ChangeOrder) string {
-	ready := meta.FindStatusCondition(of.Status.Conditions, condition.Ready)
-	if ready == nil || ready.ObservedGeneration < of.Generation && !of.Status.Phase.HasEnded() {
+// Message returns the message of the order's Ready condition.
+func Message(changeOrder *v1alpha1.ChangeOrder) string {
+	ready := meta.FindStatusCondition(changeOrder.Status.Conditions, condition.Ready)
+	if ready == nil || ready.ObservedGeneration < changeOrder.Generation && !changeOrder.Status.Phase.HasEnded() {
 		return "the hub has not processed it yet"
 	}
 	return ready.Message
 }
 
-// IsComplete tells whether the change of an order has arrived.
-func IsComplete(of *v1alpha1.ChangeOrder) bool {
-	return meta.IsStatusConditionPresentAndEqual(of.Status.Conditions, condition.Ready, metav1.ConditionTrue)
+// IsComplete reports whether the order is Ready.
+func IsComplete(changeOrder *v1alpha1.ChangeOrder) bool {
+	return meta.IsStatusConditionPresentAndEqual(changeOrder.Status.Conditions, condition.Ready, metav1.ConditionTrue)
 }

@@ -10,23 +10,23 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// PrintPlan shows who gets a change in which stage, what each stage waits for, and what may not be as it was meant.
-func PrintPlan(out io.Writer, of *v1alpha1.ChangeOrder) error {
-	status := of.Status
+// PrintPlan prints the Spaces and start condition of each stage, and the order's warnings.
+func PrintPlan(out io.Writer, order *v1alpha1.ChangeOrder) error {
+	status := order.Status
 	if status.Workflow == nil {
-		_, err := fmt.Fprintln(out, "There is no plan:", terminal.Clean(Message(of)))
+		_, err := fmt.Fprintln(out, "There is no plan:", terminal.Clean(Message(order)))
 		return err
 	}
-	fmt.Fprintf(out, "Revision %d of Space %s, by ChangeWorkflow %s:\n", status.RevisionNumber, of.Spec.Space, terminal.Clean(status.Workflow.Name))
+	fmt.Fprintf(out, "Revision %d of Space %s, by ChangeWorkflow %s:\n", status.RevisionNumber, order.Spec.Space, terminal.Clean(status.Workflow.Name))
 	rows := [][]string{{"STAGE", "SPACES", "CLUSTERS", "BEGINS"}}
 	for i, stage := range status.Workflow.Stages {
-		now := status.Stages[i]
-		spaces := append(append([]string{}, now.Spaces...), now.Joined...)
-		when := begins(status.Workflow.Stages, i)
+		stageStatus := status.Stages[i]
+		spaces := append(append([]string{}, stageStatus.Spaces...), stageStatus.Joined...)
+		when := startCondition(status.Workflow.Stages, i)
 		if stage.OnFailure == v1alpha1.StageFailureRollback {
 			when += "; rolls back on failure"
 		}
-		rows = append(rows, []string{stage.Name, names(spaces), fmt.Sprint(now.Clusters.Desired), when})
+		rows = append(rows, []string{stage.Name, names(spaces), fmt.Sprint(stageStatus.Clusters.Desired), when})
 	}
 	if err := terminal.Table(out, rows); err != nil {
 		return err
@@ -37,21 +37,21 @@ func PrintPlan(out io.Writer, of *v1alpha1.ChangeOrder) error {
 	return nil
 }
 
-// names lists some Spaces.
+// names returns an abbreviated list of Spaces.
 func names(all []string) string {
-	const most = 4
+	const maxShown = 4
 	if len(all) == 0 {
 		return "-"
 	}
-	list := strings.Join(all[:min(len(all), most)], ", ")
-	if more := len(all) - most; more > 0 {
+	list := strings.Join(all[:min(len(all), maxShown)], ", ")
+	if more := len(all) - maxShown; more > 0 {
 		list += fmt.Sprintf(" and %d more", more)
 	}
 	return list
 }
 
-// begins says when a stage begins.
-func begins(stages []v1alpha1.WorkflowStage, i int) string {
+// startCondition describes when a stage starts.
+func startCondition(stages []v1alpha1.WorkflowStage, i int) string {
 	stage := stages[i]
 	switch {
 	case i == 0 && stage.Approvals > 0:
@@ -61,8 +61,8 @@ func begins(stages []v1alpha1.WorkflowStage, i int) string {
 	}
 	before := stages[i-1].Name
 	state := "has it"
-	for _, one := range stage.Prerequisites {
-		state = map[v1alpha1.Prerequisite]string{v1alpha1.PrerequisiteReleased: "delivers it", v1alpha1.PrerequisiteHealthy: "is healthy with it"}[one]
+	for _, prerequisite := range stage.Prerequisites {
+		state = map[v1alpha1.Prerequisite]string{v1alpha1.PrerequisiteReleased: "delivers it", v1alpha1.PrerequisiteHealthy: "is healthy with it"}[prerequisite]
 	}
 	when := "when " + before + " " + state
 	if stage.Soak != nil && stage.Soak.Duration > 0 {

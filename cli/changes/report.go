@@ -16,15 +16,15 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// Report is the whole log of an order. It can be read when the order is long deleted.
+// Report is the complete log of an order. It outlives the order.
 type Report struct {
 	Name string `json:"name"`
-	// Order is nil where it was deleted.
+	// Order is nil if it was deleted.
 	Order   *v1alpha1.ChangeOrder       `json:"order,omitempty"`
 	Records []v1alpha1.ChangeRecordSpec `json:"records"`
 }
 
-// Report reads the log of an order, the oldest entry first. Where several orders had the same name, it is about the newest.
+// Report reads the log of an order, oldest entry first. If the name was reused, it covers the newest order.
 func (h Hub) Report(ctx context.Context, name string) (*Report, error) {
 	records := &v1alpha1.ChangeRecordList{}
 	if err := fieldlist.List(ctx, h.Client, records, client.MatchingFields{"spec.order": name}, client.InNamespace(h.Namespace)); err != nil {
@@ -35,23 +35,23 @@ func (h Hub) Report(ctx context.Context, name string) (*Report, error) {
 		return nil, cmp.Or(err, fmt.Errorf("nothing has happened to ChangeOrder %s yet", name))
 	}
 	slices.SortFunc(records.Items, func(a, b v1alpha1.ChangeRecord) int { return a.Spec.Time.Compare(b.Spec.Time.Time) })
-	made, uid := &Report{Name: name}, records.Items[len(records.Items)-1].Spec.OrderUID
+	report, uid := &Report{Name: name}, records.Items[len(records.Items)-1].Spec.OrderUID
 	for _, record := range records.Items {
 		if record.Spec.OrderUID == uid {
-			made.Records = append(made.Records, record.Spec)
+			report.Records = append(report.Records, record.Spec)
 		}
 	}
 	if order, err := h.Order(ctx, name); err == nil && string(order.UID) == uid {
 		order.ManagedFields = nil
-		made.Order = order
+		report.Order = order
 	}
-	return made, nil
+	return report, nil
 }
 
 //go:embed report.html
 var page string
 
-// WriteHTML writes the report as one page that needs nothing else.
+// WriteHTML writes the report as a self-contained page.
 func (r *Report) WriteHTML(out io.Writer) error {
 	parsed, err := template.New("report").Funcs(template.FuncMap{
 		"time": func(at time.Time) string { return at.UTC().Format("2006-01-02 15:04:05") },

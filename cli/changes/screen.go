@@ -11,32 +11,32 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// Screen shows an order that changes: on a terminal always in the same place, and elsewhere a line for each new sentence.
+// Screen displays an order's progress. It redraws in place on a terminal, and otherwise prints a line per new message.
 type Screen struct {
 	out   io.Writer
 	width int
-	began time.Time
+	start time.Time
 	lines int
 	last  string
 }
 
-// NewScreen begins to show an order.
+// NewScreen returns a Screen that writes to out.
 func NewScreen(out io.Writer) *Screen {
-	return &Screen{out: out, width: terminal.Width(out), began: time.Now()}
+	return &Screen{out: out, width: terminal.Width(out), start: time.Now()}
 }
 
-// Show shows the order as it is now.
-func (s *Screen) Show(of *v1alpha1.ChangeOrder) error {
-	if s.width == 0 && !of.Status.Phase.HasEnded() {
-		if message := terminal.Clean(Message(of)); message != s.last {
+// Show displays the current state of the order.
+func (s *Screen) Show(order *v1alpha1.ChangeOrder) error {
+	if s.width == 0 && !order.Status.Phase.HasEnded() {
+		if message := terminal.Clean(Message(order)); message != s.last {
 			s.last = message
-			_, err := fmt.Fprintf(s.out, "%6s  %s\n", time.Since(s.began).Round(time.Second), message)
+			_, err := fmt.Fprintf(s.out, "%6s  %s\n", time.Since(s.start).Round(time.Second), message)
 			return err
 		}
 		return nil
 	}
 	var view bytes.Buffer
-	if err := (View{Width: s.width, Now: time.Now()}).Print(&view, of); err != nil {
+	if err := (View{Width: s.width, Now: time.Now()}).Print(&view, order); err != nil {
 		return err
 	}
 	if s.lines > 0 {

@@ -15,25 +15,25 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// Chances are what may happen to clusters in a simulation.
+// Chances configures the clusters of a simulation.
 type Chances struct {
-	// Fail is the chance of a cluster to fail with the change, and Offline that of not being heard of.
+	// Fail and Offline are the probabilities that a cluster fails with the change, or is unreachable.
 	Fail, Offline float64
-	// Clusters is how many each Space has; 0 for as many as its target selects.
+	// Clusters is the number of clusters per Space. 0 uses the number that its target selects.
 	Clusters int
 	Seed     uint64
 }
 
 const (
-	// longest is the time after which a simulated order is given up.
-	longest = 60 * 24 * time.Hour
-	tick    = time.Minute
-	// clustersOfNone are those of a Space whose target selects none yet.
-	clustersOfNone = 10
+	// maxDuration limits the simulated time.
+	maxDuration = 60 * 24 * time.Hour
+	tick        = time.Minute
+	// defaultClusters applies to a Space whose target selects no clusters yet.
+	defaultClusters = 10
 )
 
-// Simulate lets an order run on clusters that do not exist, by the hub's own decisions, and tells what becomes of it. People approve what they are
-// asked for, and checks pass.
+// Simulate runs an order against simulated clusters with the hub's decision logic, and prints the result. All approvals
+// are granted, and all checks pass.
 func Simulate(out io.Writer, facts gate.Facts, planned *v1alpha1.ChangeOrder, chances Chances) error {
 	world := simulation.New(rand.New(rand.NewPCG(chances.Seed, 1)))
 	world.Fails, world.IsOffline, world.Now = chances.Fail, chances.Offline, facts.Now
@@ -44,7 +44,7 @@ func Simulate(out io.Writer, facts gate.Facts, planned *v1alpha1.ChangeOrder, ch
 			world.Revisions = append(world.Revisions, *revision)
 		}
 		if space.Spec.Target != nil {
-			clusters := cmp.Or(chances.Clusters, int(space.Status.Clusters.Desired), clustersOfNone)
+			clusters := cmp.Or(chances.Clusters, int(space.Status.Clusters.Desired), defaultClusters)
 			world.Clusters[name] = slices.Repeat([]simulation.ClusterState{simulation.Healthy}, clusters)
 		}
 	}
@@ -58,28 +58,28 @@ func Simulate(out io.Writer, facts gate.Facts, planned *v1alpha1.ChangeOrder, ch
 }
 
 func run(out io.Writer, world *simulation.World, order *v1alpha1.ChangeOrder) error {
-	began, last := world.Now, ""
-	for world.Now.Sub(began) < longest {
+	start, last := world.Now, ""
+	for world.Now.Sub(start) < maxDuration {
 		approve(order)
-		made, err := world.Reconcile(order)
+		decision, err := world.Reconcile(order)
 		if err != nil {
 			return err
 		}
-		if message := made.Message; message != last && message != "" {
-			fmt.Fprintf(out, "%8s  %s\n", world.Now.Sub(began).Round(time.Minute), terminal.Clean(message))
+		if message := decision.Message; message != last && message != "" {
+			fmt.Fprintf(out, "%8s  %s\n", world.Now.Sub(start).Round(time.Minute), terminal.Clean(message))
 			last = message
 		}
 		if order.Status.Phase.HasEnded() {
 			break
 		}
 		step := tick
-		if wait := made.At.Sub(world.Now); !made.At.IsZero() && wait > tick {
+		if wait := decision.At.Sub(world.Now); !decision.At.IsZero() && wait > tick {
 			step = wait
 		}
-		if !made.MeasureAt.IsZero() {
-			step = min(step, made.MeasureAt.Sub(world.Now))
+		if !decision.MeasureAt.IsZero() {
+			step = min(step, decision.MeasureAt.Sub(world.Now))
 		}
-		if len(made.Promote) == 0 && made.At.IsZero() && made.MeasureAt.IsZero() && world.IsQuiet() { // nothing changes any more
+		if len(decision.Promote) == 0 && decision.At.IsZero() && decision.MeasureAt.IsZero() && world.IsQuiet() { // nothing changes any more
 			break
 		}
 		world.Pass(step)
@@ -88,7 +88,7 @@ func run(out io.Writer, world *simulation.World, order *v1alpha1.ChangeOrder) er
 	return View{Now: world.Now, Simulated: true}.Print(out, order)
 }
 
-// approve gives the approvals that the workflow asks for.
+// approve adds the approvals that the workflow requires.
 func approve(order *v1alpha1.ChangeOrder) {
 	if len(order.Spec.Decisions) > 0 {
 		return

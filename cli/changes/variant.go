@@ -13,8 +13,8 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// CreateVariant makes a Space and, where it has an upstream, a copy of that one's newest published revision. A Space whose package cannot be copied
-// is deleted again.
+// CreateVariant creates a Space and, if it has an upstream, clones the upstream's newest published revision. If cloning
+// fails, it deletes the Space.
 func (h Hub) CreateVariant(ctx context.Context, space *v1alpha1.Space, publish bool) (*packagev1alpha1.PackageRevision, error) {
 	var from *packagev1alpha1.PackageRevision
 	if space.Spec.Upstream != "" {
@@ -49,22 +49,22 @@ func (h Hub) CreateVariant(ctx context.Context, space *v1alpha1.Space, publish b
 	if from == nil || h.DryRun {
 		return nil, nil
 	}
-	made, err := h.Hub.Create(ctx, packagev1alpha1.PackageRevisionSpec{
+	revision, err := h.Hub.Create(ctx, packagev1alpha1.PackageRevisionSpec{
 		Repository: space.Spec.Package.Repository, PackageName: space.Spec.Package.Name, WorkspaceName: "main",
 		Tasks: []packagev1alpha1.Task{{Type: packagev1alpha1.TaskTypeClone, Clone: &packagev1alpha1.PackageCloneTaskSpec{
 			Upstream: packagev1alpha1.UpstreamPackage{UpstreamRef: &packagev1alpha1.PackageRevisionRef{Name: from.Name}},
 		}}},
 	})
 	if err == nil && publish {
-		made, err = h.publish(ctx, made)
+		revision, err = h.publish(ctx, revision)
 	}
 	if err != nil {
 		return nil, errors.Join(err, client.IgnoreNotFound(h.Client.Delete(context.WithoutCancel(ctx), space)))
 	}
-	return made, nil
+	return revision, nil
 }
 
-// ErrUpToDate says that a Space has all changes of its upstream.
+// ErrUpToDate indicates that a Space already has all changes of its upstream.
 var ErrUpToDate = errors.New("it is up to date")
 
 // PromoteVariant merges the newest revision of its upstream into the package of a Space, and publishes that. In a dry run, the draft is deleted again.
@@ -99,7 +99,7 @@ func (h Hub) PromoteVariant(ctx context.Context, name string, upgrade packagev1a
 	return h.publish(ctx, draft)
 }
 
-// publish publishes a draft. One that cannot be published is deleted, since it would be in the way of the next try.
+// publish publishes a draft. On failure it deletes the draft, which would block a retry.
 func (h Hub) publish(ctx context.Context, draft *packagev1alpha1.PackageRevision) (*packagev1alpha1.PackageRevision, error) {
 	published, err := h.Publish(ctx, draft)
 	if err != nil {

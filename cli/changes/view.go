@@ -15,7 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// marks of clusters, in the order in which a strip shows them: what is wrong first.
+// marks are the symbols of cluster states in display order, problems first.
 var marks = []struct {
 	mark  string
 	count func(v1alpha1.ClusterCounts) int32
@@ -29,7 +29,7 @@ var marks = []struct {
 
 // View shows an order on one screen, however many clusters there are.
 type View struct {
-	// Width of the terminal; 0 where the output is none.
+	// Width is the terminal's width, or 0 if the output is not a terminal.
 	Width int
 	Now   time.Time
 	// Simulated orders have no next command.
@@ -37,47 +37,47 @@ type View struct {
 }
 
 const (
-	// beside is what the columns before the clusters take of a line.
-	beside = 44
-	// stripWidth is the width for clusters where the output is no terminal.
+	// fixedColumnsWidth is the width of the columns before the cluster strip.
+	fixedColumnsWidth = 44
+	// stripWidth is the width of the cluster strip if the output is not a terminal.
 	stripWidth = 60
 )
 
-// Print writes a line for each stage, what holds the order, and the next command.
-func (v View) Print(out io.Writer, of *v1alpha1.ChangeOrder) error {
-	status := of.Status
+// Print writes a line per stage, the order's message, and the next command.
+func (v View) Print(out io.Writer, order *v1alpha1.ChangeOrder) error {
+	status := order.Status
 	since := ""
 	if status.EndTime != nil {
 		since = ", " + terminal.Age(status.EndTime.Time, v.Now) + " ago"
 	}
-	fmt.Fprintf(out, "ChangeOrder %s: %s%s. Revision %d of Space %s, by %s\n", of.Name, cmp.Or(string(status.Phase), "new"), since, status.RevisionNumber, of.Spec.Space, terminal.Clean(of.Spec.Author))
+	fmt.Fprintf(out, "ChangeOrder %s: %s%s. Revision %d of Space %s, by %s\n", order.Name, cmp.Or(string(status.Phase), "new"), since, status.RevisionNumber, order.Spec.Space, terminal.Clean(order.Spec.Author))
 	if len(status.Stages) > 0 {
-		width, most := stripWidth, int32(1)
+		width, maxClusters := stripWidth, int32(1)
 		if v.Width > 0 {
-			width = max(v.Width-beside, 10)
+			width = max(v.Width-fixedColumnsWidth, 10)
 		}
 		for _, stage := range status.Stages {
-			most = max(most, stage.Clusters.Desired)
+			maxClusters = max(maxClusters, stage.Clusters.Desired)
 		}
-		each := (int(most) + width - 1) / width
+		perMark := (int(maxClusters) + width - 1) / width
 		heading := "CLUSTERS"
-		if each > 1 {
-			heading = fmt.Sprintf("CLUSTERS (%d each)", each)
+		if perMark > 1 {
+			heading = fmt.Sprintf("CLUSTERS (%d each)", perMark)
 		}
 		rows := [][]string{{"", "STAGE", "SPACES", "HEALTHY", heading}}
 		for _, stage := range status.Stages {
-			rows = append(rows, v.stage(of, stage, each))
+			rows = append(rows, v.stage(order, stage, perMark))
 		}
 		if err := terminal.Table(out, rows); err != nil {
 			return err
 		}
 	}
-	message := terminal.Clean(Message(of))
+	message := terminal.Clean(Message(order))
 	if message != "" {
 		message = strings.ToUpper(message[:1]) + message[1:]
 	}
 	fmt.Fprintln(out, terminal.Cut(message, 2*v.Width))
-	for _, line := range Checks(of) {
+	for _, line := range Checks(order) {
 		fmt.Fprintln(out, terminal.Cut(line, v.Width))
 	}
 	for _, warning := range status.Warnings {
@@ -85,64 +85,64 @@ func (v View) Print(out io.Writer, of *v1alpha1.ChangeOrder) error {
 			fmt.Fprintln(out, terminal.Cut("Warning: "+warning, 2*v.Width))
 		}
 	}
-	if next := Next(of); next != "" && !v.Simulated {
+	if next := Next(order); next != "" && !v.Simulated {
 		fmt.Fprintln(out, "Next:", next)
 	}
 	return nil
 }
 
-func (v View) stage(of *v1alpha1.ChangeOrder, stage v1alpha1.StageStatus, each int) []string {
+func (v View) stage(order *v1alpha1.ChangeOrder, stage v1alpha1.StageStatus, perMark int) []string {
 	mark := " "
 	switch {
 	case stage.Failed > 0:
 		mark = "✗"
 	case stage.Members > 0 && stage.Taken == stage.Members:
 		mark = "✓"
-	case stage.Name == of.Status.Next:
+	case stage.Name == order.Status.Next:
 		mark = "▸"
 	}
 	healthy := "-"
 	if stage.Clusters.Desired > 0 {
 		healthy = fmt.Sprintf("%d/%d", stage.Healthy, stage.Members)
 	}
-	return []string{mark, stage.Name, fmt.Sprintf("%d/%d", stage.Taken, stage.Members), healthy, strip(stage.Clusters, each)}
+	return []string{mark, stage.Name, fmt.Sprintf("%d/%d", stage.Taken, stage.Members), healthy, strip(stage.Clusters, perMark)}
 }
 
-// strip has a mark for each cluster, or for so many of them. What is wrong with a single one is never left out.
-func strip(counts v1alpha1.ClusterCounts, each int) string {
-	var found strings.Builder
-	for _, one := range marks {
-		found.WriteString(strings.Repeat(one.mark, (int(one.count(counts))+each-1)/each))
+// strip draws one mark for every perMark clusters. It rounds up, so that a single failure stays visible.
+func strip(counts v1alpha1.ClusterCounts, perMark int) string {
+	var b strings.Builder
+	for _, state := range marks {
+		b.WriteString(strings.Repeat(state.mark, (int(state.count(counts))+perMark-1)/perMark))
 	}
-	return found.String()
+	return b.String()
 }
 
-// Next is the command by which a person brings an order on, or "" where there is nothing to do.
-func Next(of *v1alpha1.ChangeOrder) string {
+// Next returns the command that a user should run next, or "".
+func Next(order *v1alpha1.ChangeOrder) string {
 	command := func(format string, args ...any) string {
-		return fmt.Sprintf("%s changeorder %s -n %s%s", terminal.Program, fmt.Sprintf(format, args...), of.Namespace, terminal.Context)
+		return fmt.Sprintf("%s changeorder %s -n %s%s", terminal.Program, fmt.Sprintf(format, args...), order.Namespace, terminal.Context)
 	}
-	switch ready := meta.FindStatusCondition(of.Status.Conditions, condition.Ready); {
-	case of.Status.Phase == v1alpha1.PhaseComplete, of.Status.Phase == v1alpha1.PhaseUnverified:
-		return command("report %s", of.Name)
-	case ready != nil && of.Status.Phase == v1alpha1.PhaseAborted && ready.Reason != condition.ReasonAborted: // the hub has dealt with it
-		return command("report %s", of.Name)
-	case of.Status.Phase == v1alpha1.PhaseAborted && of.Spec.Reverts == "":
-		return command("rollback %s", of.Name)
-	case of.Status.Phase != v1alpha1.PhaseWaiting:
+	switch ready := meta.FindStatusCondition(order.Status.Conditions, condition.Ready); {
+	case order.Status.Phase == v1alpha1.PhaseComplete, order.Status.Phase == v1alpha1.PhaseUnverified:
+		return command("report %s", order.Name)
+	case ready != nil && order.Status.Phase == v1alpha1.PhaseAborted && ready.Reason != condition.ReasonAborted: // the hub has dealt with it
+		return command("report %s", order.Name)
+	case order.Status.Phase == v1alpha1.PhaseAborted && order.Spec.Reverts == "":
+		return command("rollback %s", order.Name)
+	case order.Status.Phase != v1alpha1.PhaseWaiting:
 		return ""
 	}
-	if len(of.Status.Held) == 0 {
+	if len(order.Status.Held) == 0 {
 		return ""
 	}
-	held := of.Status.Held[0]
+	held := order.Status.Held[0]
 	switch {
 	case held.Reason == condition.ReasonQueued, held.Reason == condition.ReasonWaiting && held.PackageRevision != "": // the message has the command
 		return ""
 	case held.Reason == condition.ReasonConflicts: // without a side, it lists the conflicts
-		return command("retry %s --space %s", of.Name, held.Space)
+		return command("retry %s --space %s", order.Name, held.Space)
 	case held.Reason == condition.ReasonCheckFailed, held.PackageRevision != "" && gate.IsFailure(held.Reason):
-		return command("retry %s", of.Name)
+		return command("retry %s", order.Name)
 	}
-	return fmt.Sprintf("%s why space %s -n %s%s", terminal.Program, held.Space, of.Namespace, terminal.Context)
+	return fmt.Sprintf("%s why space %s -n %s%s", terminal.Program, held.Space, order.Namespace, terminal.Context)
 }
