@@ -1,4 +1,3 @@
-// Package components shows a Component on a screen.
 package components
 
 import (
@@ -19,14 +18,14 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// order is that of the pipeline; conditions that are not of it come last.
-var order = []string{condition.Ready, condition.Rendered, condition.Workflow, condition.Applied, condition.Healthy}
+// conditionOrder follows the agent's pipeline. Other conditions come last.
+var conditionOrder = []string{condition.Ready, condition.Rendered, condition.Workflow, condition.Applied, condition.Healthy}
 
-// PrintOne writes all that a person wants to know of one Component first. Messages are whole: a terminal wraps them.
+// PrintOne writes the detail view of a Component. Messages are not truncated.
 func PrintOne(out io.Writer, component *corev1alpha1.Component, now time.Time) error {
 	var screen bytes.Buffer
 	for _, write := range []func(io.Writer, *corev1alpha1.Component, time.Time) error{
-		printHead, printConditions, printWorkflow, printDetails, printExports, printNext,
+		printHeader, printConditions, printWorkflow, printDetails, printExports, printNext,
 	} {
 		if err := write(&screen, component, now); err != nil {
 			return err
@@ -36,7 +35,7 @@ func PrintOne(out io.Writer, component *corev1alpha1.Component, now time.Time) e
 	return err
 }
 
-func printHead(out io.Writer, component *corev1alpha1.Component, now time.Time) error {
+func printHeader(out io.Writer, component *corev1alpha1.Component, now time.Time) error {
 	rows := [][]string{
 		{"Component:", component.Namespace + "/" + component.Name},
 		{"Type:", component.Spec.Type},
@@ -72,21 +71,21 @@ func printConditions(out io.Writer, component *corev1alpha1.Component, now time.
 		return err
 	}
 	rows := [][]string{{"CONDITION", "STATUS", "REASON", "SINCE", "MESSAGE"}}
-	for _, one := range inOrder(component.Status.Conditions) {
+	for _, cond := range sortConditions(component.Status.Conditions) {
 		rows = append(rows, []string{
-			one.Type, string(one.Status), cmp.Or(one.Reason, "-"),
-			terminal.Age(one.LastTransitionTime.Time, now), one.Message,
+			cond.Type, string(cond.Status), cmp.Or(cond.Reason, "-"),
+			terminal.Age(cond.LastTransitionTime.Time, now), cond.Message,
 		})
 	}
 	return section(out, rows)
 }
 
-func inOrder(conditions []metav1.Condition) []metav1.Condition {
-	rank := func(one metav1.Condition) int {
-		if at := slices.Index(order, one.Type); at >= 0 {
-			return at
+func sortConditions(conditions []metav1.Condition) []metav1.Condition {
+	rank := func(cond metav1.Condition) int {
+		if index := slices.Index(conditionOrder, cond.Type); index >= 0 {
+			return index
 		}
-		return len(order)
+		return len(conditionOrder)
 	}
 	sorted := slices.Clone(conditions)
 	slices.SortStableFunc(sorted, func(a, b metav1.Condition) int { return cmp.Compare(rank(a), rank(b)) })
@@ -110,7 +109,7 @@ func printExports(out io.Writer, component *corev1alpha1.Component, _ time.Time)
 	}
 	var compact bytes.Buffer
 	if err := json.Compact(&compact, component.Status.Exports.Raw); err != nil {
-		return nil // it is no JSON, so that there are no exports
+		return nil // treat invalid JSON as no exports
 	}
 	_, err := fmt.Fprintf(out, "\nExports: %s\n", terminal.Clean(compact.String()))
 	return err

@@ -14,8 +14,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// printWorkflow writes the steps of the newest run. What is kept of it may be anybody's, as status is; a run that cannot be read
-// hides nothing else.
+// printWorkflow writes the steps of the latest run. The status is untrusted, so a malformed run does not abort the
+// output.
 func printWorkflow(out io.Writer, component *corev1alpha1.Component, now time.Time) error {
 	if component.Status.WorkflowRun == nil {
 		return nil
