@@ -11,20 +11,19 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// FieldManager owns what is applied here.
+// FieldManager is the field manager for server-side apply.
 const FieldManager = "wheel"
 
-// ApplyOptions say how to apply.
+// ApplyOptions configures Apply.
 type ApplyOptions struct {
-	// DryRun lets the API server check everything and write nothing.
+	// DryRun makes all writes server-side dry runs.
 	DryRun bool
-	// Force takes over what other field managers own.
+	// Force takes ownership from other field managers.
 	Force bool
 }
 
-// Apply applies definitions in their order, and returns what became of each. One that is on the cluster as it is here is not
-// written. One that is refused does not keep the others from being applied. The error is about a cluster that gives no
-// answer: what comes after is then not tried.
+// Apply applies definitions in order, and returns a result for each. It skips unchanged ones and continues past
+// rejected ones. It stops with an error only if the cluster does not respond.
 func Apply(ctx context.Context, cluster client.Client, definitions []Definition, options ApplyOptions) ([]Result, error) {
 	var results []Result
 	for i, definition := range definitions {
@@ -32,7 +31,7 @@ func Apply(ctx context.Context, cluster client.Client, definitions []Definition,
 		switch {
 		case err == nil:
 			results = append(results, Result{Kind: definition.Kind, Name: definition.Name, Action: action})
-		case answered(err):
+		case isObjectError(err):
 			results = append(results, failed(definition.Kind, definition.Name, Failed, explain(err)))
 		default:
 			return results, fmt.Errorf("applying %s %s: %w; %d of %d definitions were not tried: apply again when the cluster answers",
@@ -42,49 +41,49 @@ func Apply(ctx context.Context, cluster client.Client, definitions []Definition,
 	return results, nil
 }
 
-func applyOne(ctx context.Context, cluster client.Client, wanted Definition, options ApplyOptions) (Action, error) {
-	live, err := read(ctx, cluster, wanted.Kind, wanted.Name)
+func applyOne(ctx context.Context, cluster client.Client, desired Definition, options ApplyOptions) (Action, error) {
+	live, err := read(ctx, cluster, desired.Kind, desired.Name)
 	action := Configured
 	switch {
 	case err != nil:
 		return Failed, err
 	case live == nil:
 		action = Created
-	case wanted.same(fromObject(live)):
+	case desired.equal(fromObject(live)):
 		return Unchanged, nil
 	}
-	var writing []client.PatchOption
+	var patchOptions []client.PatchOption
 	if options.DryRun {
-		writing = append(writing, client.DryRunAll)
+		patchOptions = append(patchOptions, client.DryRunAll)
 	}
 	if options.Force && live != nil {
-		if err := takeOver(ctx, cluster, live, writing...); err != nil {
+		if err := takeOver(ctx, cluster, live, patchOptions...); err != nil {
 			return Failed, err
 		}
-		writing = append(writing, client.ForceOwnership)
+		patchOptions = append(patchOptions, client.ForceOwnership)
 	}
-	applied := wanted.object()
-	if err := cluster.Patch(ctx, applied, client.Apply, append(writing, client.FieldOwner(FieldManager))...); err != nil {
+	applied := desired.object()
+	if err := cluster.Patch(ctx, applied, client.Apply, append(patchOptions, client.FieldOwner(FieldManager))...); err != nil {
 		return Failed, err
 	}
-	if options.DryRun && options.Force { // nothing was taken over, so that what others own is still there
+	if options.DryRun && options.Force { // the dry run took no ownership, so foreign fields remain
 		return action, nil
 	}
-	return action, checkApplied(wanted, applied)
+	return action, checkApplied(desired, applied)
 }
 
-// checkApplied finds what others put into the object and the folder does not have: applying leaves it there.
-func checkApplied(wanted Definition, applied client.Object) error {
-	left := differingParts(wanted, fromObject(applied))
-	if len(left) == 0 {
+// checkApplied reports parts that other field managers added, which server-side apply does not remove.
+func checkApplied(desired Definition, applied client.Object) error {
+	foreign := differingParts(desired, fromObject(applied))
+	if len(foreign) == 0 {
 		return nil
 	}
-	return &leftError{parts: left, managers: ownersOfSpec(applied.GetManagedFields())}
+	return &foreignPartsError{parts: foreign, managers: ownersOfSpec(applied.GetManagedFields())}
 }
 
-// read reads the object of a definition, or nil where there is none.
+// read returns the object of a definition, or nil if it does not exist.
 func read(ctx context.Context, cluster client.Client, kind, name string) (client.Object, error) {
-	object := empty(kind)
+	object := emptyObject(kind)
 	err := cluster.Get(ctx, client.ObjectKey{Name: name}, object)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
@@ -95,7 +94,7 @@ func read(ctx context.Context, cluster client.Client, kind, name string) (client
 	return object, nil
 }
 
-func empty(kind string) client.Object {
+func emptyObject(kind string) client.Object {
 	switch kind {
 	case componentKind:
 		return &corev1alpha1.ComponentDefinition{}
@@ -105,8 +104,8 @@ func empty(kind string) client.Object {
 	return &corev1alpha1.WorkflowStepDefinition{}
 }
 
-// answered tells whether an error is an answer about one object, so that the next one may fare better.
-func answered(err error) bool {
-	status, left := apierrors.APIStatus(nil), (*leftError)(nil)
-	return errors.As(err, &status) || errors.As(err, &left) || isNotServed(err)
+// isObjectError reports whether err affects only one object, so that the others are worth trying.
+func isObjectError(err error) bool {
+	status, foreign := apierrors.APIStatus(nil), (*foreignPartsError)(nil)
+	return errors.As(err, &status) || errors.As(err, &foreign) || isNotServed(err)
 }

@@ -12,7 +12,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestApplyWritesWhatDiffersAndNothingElse(t *testing.T) {
+func TestApplyWritesOnlyChanges(t *testing.T) {
 	hub := newHub(t)
 	files := map[string]string{
 		"component/web/template.cue": source, "component/web/health.cue": "isHealthy: true", "component/web/web_test.cue": "a: {",
@@ -43,7 +43,7 @@ func TestApplyWritesWhatDiffersAndNothingElse(t *testing.T) {
 	want(t, hub.apply(files, ApplyOptions{}), "ComponentDefinition dotted.name unchanged", "ComponentDefinition web unchanged",
 		"TraitDefinition late unchanged", "WorkflowStepDefinition flat unchanged", "WorkflowStepDefinition send unchanged")
 	if hub.writes > 0 {
-		t.Errorf("%d writes where nothing differs", hub.writes)
+		t.Errorf("%d writes for unchanged definitions", hub.writes)
 	}
 
 	delete(files, "component/web/health.cue")
@@ -54,7 +54,7 @@ func TestApplyWritesWhatDiffersAndNothingElse(t *testing.T) {
 	}
 }
 
-func TestADryRunWritesNothing(t *testing.T) {
+func TestApplyDryRun(t *testing.T) {
 	hub := newHub(t)
 	want(t, hub.apply(map[string]string{"component/web.cue": source}, ApplyOptions{DryRun: true}), "ComponentDefinition web created")
 	hub.apply(map[string]string{"component/web.cue": source}, ApplyOptions{})
@@ -69,8 +69,8 @@ func TestADryRunWritesNothing(t *testing.T) {
 	}
 }
 
-// What others own is left alone until --force takes it over, and then it is wheel's, but for what is not the definition.
-func TestConflictsNameTheOwnerAndForceTakesOver(t *testing.T) {
+// --force takes ownership of the spec, but not of labels.
+func TestApplyConflictAndForce(t *testing.T) {
 	hub := newHub(t)
 	files := map[string]string{"component/web/template.cue": source}
 	hub.apply(files, ApplyOptions{})
@@ -94,8 +94,8 @@ func TestConflictsNameTheOwnerAndForceTakesOver(t *testing.T) {
 	want(t, hub.apply(files, ApplyOptions{}), "ComponentDefinition web configured")
 }
 
-// A file that others added is no conflict, as nothing is said of it here; but what renders is then not what the folder has.
-func TestWhatOthersAddedIsReported(t *testing.T) {
+// A file added by another manager causes no apply conflict, but changes the rendered output.
+func TestApplyReportsForeignFiles(t *testing.T) {
 	hub := newHub(t)
 	files := map[string]string{"component/web/template.cue": source}
 	hub.apply(files, ApplyOptions{})
@@ -106,7 +106,7 @@ func TestWhatOthersAddedIsReported(t *testing.T) {
 	want(t, hub.apply(files, ApplyOptions{}), "ComponentDefinition web unchanged")
 }
 
-func TestOneRefusalDoesNotStopTheOthers(t *testing.T) {
+func TestApplyContinuesAfterRejection(t *testing.T) {
 	hub := newHub(t)
 	results := hub.apply(map[string]string{
 		"component/bad/a.b.cue": source,
@@ -121,47 +121,45 @@ func TestOneRefusalDoesNotStopTheOthers(t *testing.T) {
 	}
 }
 
-// Where nobody answers, one error says so, and nothing more is tried.
-func TestAClusterThatDoesNotAnswerIsAnError(t *testing.T) {
+func TestUnreachableCluster(t *testing.T) {
 	scheme := runtime.NewScheme()
 	if err := corev1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
-	nobody, err := client.New(&rest.Config{Host: "https://127.0.0.1:1"}, client.Options{Scheme: scheme})
+	unreachable, err := client.New(&rest.Config{Host: "https://127.0.0.1:1"}, client.Options{Scheme: scheme})
 	if err != nil {
 		t.Fatal(err)
 	}
-	read := readFiles(t, map[string]string{"component/a.cue": source, "component/b.cue": source})
-	results, err := Apply(t.Context(), nobody, read, ApplyOptions{})
+	defs := readFiles(t, map[string]string{"component/a.cue": source, "component/b.cue": source})
+	results, err := Apply(t.Context(), unreachable, defs, ApplyOptions{})
 	if err == nil || len(results) > 0 || !strings.Contains(err.Error(), "2 of 2 definitions were not tried") {
 		t.Errorf("got %+v, %v", results, err)
 	}
-	if _, err := Diff(t.Context(), nobody, read, false); err == nil {
-		t.Error("there is a difference to nothing")
+	if _, err := Diff(t.Context(), unreachable, defs, false); err == nil {
+		t.Error("Diff succeeded without a cluster")
 	}
 }
 
-// On a cluster that is no hub, the kinds are missing.
-func TestAClusterWithoutTheKindsIsExplained(t *testing.T) {
+func TestMissingCRDsAreExplained(t *testing.T) {
 	hub := newHub(t)
-	read := readFiles(t, map[string]string{"component/a.cue": source})
-	if action, err := applyOne(t.Context(), withoutKinds{hub}, read[0], ApplyOptions{}); err == nil || !answered(err) ||
+	defs := readFiles(t, map[string]string{"component/a.cue": source})
+	if action, err := applyOne(t.Context(), withoutKinds{hub}, defs[0], ApplyOptions{}); err == nil || !isObjectError(err) ||
 		!strings.Contains(explain(err).Error(), "choose the hub with --context") {
 		t.Errorf("got %s, %v", action, err)
 	}
 }
 
-// Nothing of a folder is handed on when anything in it is broken, and everything that is wrong is said at once.
-func TestABrokenFolderIsRefusedAsAWhole(t *testing.T) {
-	read, problems, err := Read(t.Context(), bench, folderOf(t, map[string]string{
+// Read returns all problems and no definitions.
+func TestReadRejectsInvalidFolder(t *testing.T) {
+	defs, problems, err := Read(t.Context(), bench, folderOf(t, map[string]string{
 		"component/good.cue": source, "component/bad.cue": "outputs: [", "component/worse/a.cue": source + "message: nothing",
 		"trait/early/t.cue": "outputs: []", "trait/early/definition.yaml": "phase: soon",
 		"component/web/a.cue": source, "component/web/definition.yaml": "phase: pre",
 		"trait/old.cue": "\"old\": {type: \"trait\"}\ntemplate: {processing: {}, patch: {}}",
 		"step/s.cue":    "a: }", "other/s.cue": "\"s\": {type: \"workflow-step\"}\ntemplate: {}",
 	}))
-	if err != nil || read != nil {
-		t.Errorf("got %+v, %v", read, err)
+	if err != nil || defs != nil {
+		t.Errorf("got %+v, %v", defs, err)
 	}
 	var got []string
 	for _, problem := range problems {

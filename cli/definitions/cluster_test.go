@@ -16,10 +16,10 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// source is a sound component's.
+// source is a valid component template.
 const source = "outputs: [{name: \"a\", value: {apiVersion: \"v1\", kind: \"ConfigMap\"}}]\n"
 
-// hub is one test's view of the control plane. At the end of the test its definitions are gone.
+// hub is a test's client for the control plane. Its definitions are deleted on cleanup.
 type hub struct {
 	t *testing.T
 	client.Client
@@ -46,8 +46,8 @@ func newHub(t *testing.T) *hub {
 	})
 	t.Cleanup(func() {
 		for _, kind := range []string{componentKind, traitKind, stepKind} {
-			if err := plain.DeleteAllOf(context.Background(), empty(kind)); err != nil {
-				t.Errorf("deleting what the test made: %v", err)
+			if err := plain.DeleteAllOf(context.Background(), emptyObject(kind)); err != nil {
+				t.Errorf("cleaning up: %v", err)
 			}
 		}
 	})
@@ -64,7 +64,7 @@ func (h *hub) apply(files map[string]string, options ApplyOptions) []Result {
 	return results
 }
 
-// readFiles reads a folder of these files, which must be sound.
+// readFiles reads a folder of these files, which must be valid.
 func readFiles(t *testing.T, files map[string]string) []Definition {
 	t.Helper()
 	read, problems, err := Read(t.Context(), bench, folderOf(t, files))
@@ -77,12 +77,12 @@ func readFiles(t *testing.T, files map[string]string) []Definition {
 func folderOf(t *testing.T, files map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()
-	for place, content := range files {
-		at := filepath.Join(dir, place)
-		if err := os.MkdirAll(filepath.Dir(at), 0o755); err != nil {
+	for name, content := range files {
+		file := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(at, []byte(content), 0o600); err != nil {
+		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -108,7 +108,7 @@ func (h *hub) edit(name, patch string) {
 	}
 }
 
-// want compares results, one line each, with the beginnings of lines.
+// want checks that each result starts with the corresponding line.
 func want(t *testing.T, results []Result, lines ...string) {
 	t.Helper()
 	if len(results) != len(lines) {
@@ -125,7 +125,7 @@ func want(t *testing.T, results []Result, lines ...string) {
 	}
 }
 
-// withoutKinds is a cluster that knows none of the kinds.
+// withoutKinds simulates a cluster without the CRDs.
 type withoutKinds struct{ client.Client }
 
 func (withoutKinds) Get(context.Context, client.ObjectKey, client.Object, ...client.GetOption) error {

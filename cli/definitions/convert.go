@@ -21,25 +21,25 @@ import (
 // velaGroup is the API group of KubeVela's definitions.
 const velaGroup = "core.oam.dev"
 
-// imported is a definition of KubeVela's as a file in a folder of definitions.
+// imported is a KubeVela definition converted to a file.
 type imported struct {
-	// folder is component, trait or step, and the folder's name too.
+	// folder is component, trait or step.
 	folder string
 	name   string
 	text   string
 }
 
-func (i imported) place() string { return path.Join(i.folder, i.name+".cue") }
+func (i imported) filePath() string { return path.Join(i.folder, i.name+".cue") }
 
-// isVelaDefinition tells whether an object is a definition of KubeVela's, of whatever kind.
+// isVelaDefinition reports whether object is any kind of KubeVela definition.
 func isVelaDefinition(object *unstructured.Unstructured) bool {
 	group, _, _ := strings.Cut(object.GetAPIVersion(), "/")
 	return group == velaGroup && strings.HasSuffix(object.GetKind(), "Definition")
 }
 
-// convert turns a definition of KubeVela's into a file in KubeVela's own form. The error says why there can be none.
+// convert turns a KubeVela definition object into a file in KubeVela's CUE format.
 func convert(object *unstructured.Unstructured) (imported, error) {
-	folder, typ, err := homeOf(object.GetKind())
+	folder, typ, err := folderAndType(object.GetKind())
 	if err != nil {
 		return imported{}, err
 	}
@@ -57,7 +57,7 @@ func convert(object *unstructured.Unstructured) (imported, error) {
 	if err != nil {
 		return imported{}, err
 	}
-	if object.GetKind() != stepKind { // check finds what a step cannot import
+	if object.GetKind() != stepKind { // check validates the imports of steps
 		if err := body.checkImports(); err != nil {
 			return imported{}, err
 		}
@@ -69,8 +69,8 @@ func convert(object *unstructured.Unstructured) (imported, error) {
 	return imported{folder: folder, name: object.GetName(), text: text}, nil
 }
 
-// homeOf is the folder of a kind, and what a header calls it.
-func homeOf(kind string) (folder, typ string, err error) {
+// folderAndType returns the folder for a kind, and its type in a file header.
+func folderAndType(kind string) (folder, typ string, err error) {
 	switch kind {
 	case componentKind:
 		return "component", "component", nil
@@ -82,7 +82,7 @@ func homeOf(kind string) (folder, typ string, err error) {
 	return "", "", fmt.Errorf("there is nothing like a %s here: only components, traits and workflow steps can be imported", kind)
 }
 
-// templateOf is the CUE of a definition.
+// templateOf returns the CUE template of a definition.
 func templateOf(object *unstructured.Unstructured) (string, error) {
 	schematic, _, _ := unstructured.NestedMap(object.Object, "spec", "schematic")
 	template, found, err := unstructured.NestedString(schematic, "cue", "template")
@@ -98,26 +98,26 @@ func templateOf(object *unstructured.Unstructured) (string, error) {
 	return "", errors.New("it has no CUE: spec.schematic.cue.template is missing")
 }
 
-// check finds what would be refused later, before the file is written.
+// check validates the definition before its file is written.
 func (i imported) check(ctx context.Context, bench *offline.Workbench) error {
 	entry := offline.Entry{Kind: i.folder}
 	entry.Definition = definition.Definition{
 		Name: i.name, APIVersion: definition.DefaultAPIVersion, Files: map[string]string{soleFile: i.text},
 	}
 	if err := bench.Compile(ctx, entry); err != nil || i.folder != "step" {
-		return withoutPlaces(err)
+		return withoutPositions(err)
 	}
 	forms, _ := cue.ReadForms(entry.Definition) // Compile has read them
-	return withoutPlaces(cue.NewError(steptype.CheckImports(forms)))
+	return withoutPositions(cue.NewError(steptype.CheckImports(forms)))
 }
 
-// withoutPlaces leaves out of an error the lines of a file that nobody has seen.
-func withoutPlaces(err error) error {
-	known := (*cue.Error)(nil)
-	if !errors.As(err, &known) {
+// withoutPositions strips positions from err, since they refer to a file that was never written.
+func withoutPositions(err error) error {
+	cueErr := (*cue.Error)(nil)
+	if !errors.As(err, &cueErr) {
 		return err
 	}
-	problems := slices.Clone(known.Problems)
+	problems := slices.Clone(cueErr.Problems)
 	for i := range problems {
 		problems[i].Position = ""
 	}

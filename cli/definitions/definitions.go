@@ -1,5 +1,3 @@
-// Package definitions carries definitions from a folder to a cluster, shows how the two differ, and brings KubeVela's
-// definitions into a folder.
 package definitions
 
 import (
@@ -18,30 +16,29 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// Kinds of the objects that hold definitions, KubeVela's and ours, in the order in which they are applied.
+// Definition kinds, in apply order. KubeVela uses the same names.
 const (
 	componentKind = "ComponentDefinition"
 	traitKind     = "TraitDefinition"
 	stepKind      = "WorkflowStepDefinition"
 )
 
-// soleFile is the file of a definition that is one file. The name of that file is the definition's, which may have dots
-// where the name of a file in an object may not.
+// soleFile is the file name used for a single-file definition. Its own name may contain dots, which the API does not
+// allow in file names.
 const soleFile = "template.cue"
 
-// Definition is a definition as the object of a cluster holds it.
+// Definition is the content of a definition object.
 type Definition struct {
 	// Kind and Name of the object.
 	Kind, Name string
-	// Place in the folder that it was read from; empty for one that was read from a cluster.
+	// Place is the path within the source folder, or empty if it was read from a cluster.
 	Place string
-	// Content has Phase and AppliesTo for traits alone.
+	// Content has Phase and AppliesTo only for traits.
 	Content corev1alpha1.TraitContent
 }
 
-// Read reads the definitions of a folder, components first, then traits, then steps, by name. Problems are all that keeps
-// any of them from being rendered; there are then no definitions. The error is about the folder itself, and tells of one
-// that holds no definition.
+// Read loads the definitions of a folder, sorted by kind and name. If any is invalid, it returns all problems and no
+// definitions. It returns an error if the folder is unreadable or has no definitions.
 func Read(ctx context.Context, bench *offline.Workbench, dir string) ([]Definition, []cue.Problem, error) {
 	entries, problems, err := bench.Load(ctx, dir)
 	if err != nil || len(problems) > 0 {
@@ -50,12 +47,12 @@ func Read(ctx context.Context, bench *offline.Workbench, dir string) ([]Definiti
 	if len(entries) == 0 {
 		return nil, nil, fmt.Errorf("there are no definitions in %s: expected component/<name>/*.cue, trait/<name>/*.cue or step/<name>/*.cue", dir)
 	}
-	var read []Definition
+	var defs []Definition
 	for _, entry := range entries {
-		read = append(read, fromEntry(entry))
+		defs = append(defs, fromEntry(entry))
 	}
-	slices.SortFunc(read, compare)
-	return read, nil, nil
+	slices.SortFunc(defs, compare)
+	return defs, nil, nil
 }
 
 func fromEntry(entry offline.Entry) Definition {
@@ -65,11 +62,11 @@ func fromEntry(entry offline.Entry) Definition {
 			content.Files = map[string]string{soleFile: source}
 		}
 	}
-	return Definition{Kind: kindIn(entry.Kind), Name: entry.Name, Place: entry.Place, Content: content}
+	return Definition{Kind: kindForFolder(entry.Kind), Name: entry.Name, Place: entry.Place, Content: content}
 }
 
-// kindIn is the kind of the objects whose definitions lie in a folder of that name.
-func kindIn(folder string) string {
+// kindForFolder returns the kind of the definitions in a folder.
+func kindForFolder(folder string) string {
 	switch folder {
 	case "component":
 		return componentKind
@@ -79,12 +76,12 @@ func kindIn(folder string) string {
 	return stepKind
 }
 
-// compare orders by kind and name. The kinds' order is that of the alphabet.
+// compare orders alphabetically by kind and name.
 func compare(a, b Definition) int {
 	return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
 }
 
-// object is the definition as it is applied.
+// object returns the object to apply.
 func (d Definition) object() client.Object {
 	typ := metav1.TypeMeta{APIVersion: corev1alpha1.GroupVersion.String(), Kind: d.Kind}
 	meta := metav1.ObjectMeta{Name: d.Name}
@@ -100,22 +97,22 @@ func (d Definition) object() client.Object {
 		Spec: corev1alpha1.WorkflowStepDefinitionSpec{DefinitionContent: d.Content.DefinitionContent}}
 }
 
-// fromObject is the definition that an object of a cluster holds.
+// fromObject converts a live object to a Definition.
 func fromObject(object client.Object) Definition {
-	read := Definition{Name: object.GetName()}
+	def := Definition{Name: object.GetName()}
 	switch object := object.(type) {
 	case *corev1alpha1.ComponentDefinition:
-		read.Kind, read.Content.DefinitionContent = componentKind, object.Spec.DefinitionContent
+		def.Kind, def.Content.DefinitionContent = componentKind, object.Spec.DefinitionContent
 	case *corev1alpha1.TraitDefinition:
-		read.Kind, read.Content = traitKind, object.Spec.TraitContent
+		def.Kind, def.Content = traitKind, object.Spec.TraitContent
 	case *corev1alpha1.WorkflowStepDefinition:
-		read.Kind, read.Content.DefinitionContent = stepKind, object.Spec.DefinitionContent
+		def.Kind, def.Content.DefinitionContent = stepKind, object.Spec.DefinitionContent
 	}
-	read.Content.APIVersion = cmp.Or(read.Content.APIVersion, definition.DefaultAPIVersion)
-	return read
+	def.Content.APIVersion = cmp.Or(def.Content.APIVersion, definition.DefaultAPIVersion)
+	return def
 }
 
-// same tells whether two definitions hold the same. The order of appliesTo says nothing.
-func (d Definition) same(other Definition) bool {
+// equal reports whether two definitions have the same content, ignoring the order of appliesTo.
+func (d Definition) equal(other Definition) bool {
 	return len(differingParts(d, other)) == 0
 }

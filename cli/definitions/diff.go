@@ -14,8 +14,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Diff compares the definitions of a folder with those of a cluster, and returns a text for each that differs, in a stable
-// order. Definitions that are only on the cluster count with all.
+// Diff compares the definitions of a folder with a cluster, and returns a diff for each that differs, in a stable
+// order. With all, it includes definitions that exist only on the cluster.
 func Diff(ctx context.Context, cluster client.Client, folder []Definition, all bool) ([]string, error) {
 	live, err := list(ctx, cluster, folder)
 	if err != nil {
@@ -26,30 +26,30 @@ func Diff(ctx context.Context, cluster client.Client, folder []Definition, all b
 
 func differences(live, folder []Definition, all bool) []string {
 	var texts []string
-	for _, wanted := range folder {
-		i := slices.IndexFunc(live, func(one Definition) bool { return compare(one, wanted) == 0 })
+	for _, desired := range folder {
+		i := slices.IndexFunc(live, func(def Definition) bool { return compare(def, desired) == 0 })
 		if i < 0 {
-			texts = append(texts, fmt.Sprintf("Only in the folder: %s %s (%s)\n", wanted.Kind, wanted.Name, wanted.Place))
+			texts = append(texts, fmt.Sprintf("Only in the folder: %s %s (%s)\n", desired.Kind, desired.Name, desired.Place))
 			continue
 		}
-		if text := difference(live[i], wanted); text != "" {
+		if text := difference(live[i], desired); text != "" {
 			texts = append(texts, text)
 		}
 	}
-	for _, one := range live {
-		if all && !slices.ContainsFunc(folder, func(wanted Definition) bool { return compare(one, wanted) == 0 }) {
-			texts = append(texts, fmt.Sprintf("Only on the cluster: %s %s\n", one.Kind, one.Name))
+	for _, def := range live {
+		if all && !slices.ContainsFunc(folder, func(desired Definition) bool { return compare(def, desired) == 0 }) {
+			texts = append(texts, fmt.Sprintf("Only on the cluster: %s %s\n", def.Kind, def.Name))
 		}
 	}
 	return texts
 }
 
-// difference is how a definition on the cluster differs from that in the folder, part by part; empty where it does not.
-func difference(live, wanted Definition) string {
-	before, after := live.parts(), wanted.parts()
+// difference returns the per-file diff of two definitions, or "".
+func difference(live, desired Definition) string {
+	before, after := live.parts(), desired.parts()
 	var text strings.Builder
-	for _, part := range differingParts(live, wanted) {
-		fmt.Fprintf(&text, "--- cluster: %s %s, %s\n+++ folder: %s, %s\n", live.Kind, live.Name, part, wanted.Place, part)
+	for _, part := range differingParts(live, desired) {
+		fmt.Fprintf(&text, "--- cluster: %s %s, %s\n+++ folder: %s, %s\n", live.Kind, live.Name, part, desired.Place, part)
 		for _, line := range offline.Difference(lines(before[part]), lines(after[part])) {
 			fmt.Fprintln(&text, line)
 		}
@@ -57,20 +57,20 @@ func difference(live, wanted Definition) string {
 	return text.String()
 }
 
-// lines are those of a text, which may lack the end of its last one.
+// lines splits text, and marks a missing final newline.
 func lines(text string) []string {
 	if text == "" {
 		return nil
 	}
-	whole, ended := strings.CutSuffix(text, "\n")
-	split := strings.Split(whole, "\n")
-	if !ended {
+	trimmed, hasNewline := strings.CutSuffix(text, "\n")
+	split := strings.Split(trimmed, "\n")
+	if !hasNewline {
 		split = append(split, `\ no end of line`)
 	}
 	return split
 }
 
-// list reads the definitions of a cluster. A kind that the cluster does not know is an error where the folder has one of it.
+// list reads the definitions of a cluster. An unserved kind is an error only if the folder uses it.
 func list(ctx context.Context, cluster client.Client, folder []Definition) ([]Definition, error) {
 	var found []Definition
 	for kind, objects := range map[string]client.ObjectList{
@@ -79,7 +79,7 @@ func list(ctx context.Context, cluster client.Client, folder []Definition) ([]De
 		stepKind:      &corev1alpha1.WorkflowStepDefinitionList{},
 	} {
 		err := cluster.List(ctx, objects)
-		if isNotServed(err) && !slices.ContainsFunc(folder, func(wanted Definition) bool { return wanted.Kind == kind }) {
+		if isNotServed(err) && !slices.ContainsFunc(folder, func(desired Definition) bool { return desired.Kind == kind }) {
 			continue
 		}
 		if err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestDiffShowsWhatDiffersPartByPart(t *testing.T) {
+func TestDiff(t *testing.T) {
 	hub := newHub(t)
 	hub.apply(map[string]string{
 		"component/web/template.cue": source + "isHealthy: true\n", "component/web/old.cue": "message: \"old\"", "component/same.cue": source,
@@ -53,8 +53,8 @@ func TestDiffShowsWhatDiffersPartByPart(t *testing.T) {
 	}
 }
 
-// A kind that an older cluster does not know matters only to a folder that has it.
-func TestDiffNeedsTheKindsOfTheFolder(t *testing.T) {
+// A kind that an older cluster does not serve matters only if the folder uses it.
+func TestDiffWithUnservedKinds(t *testing.T) {
 	cluster := withoutKinds{newHub(t)}
 	if _, err := Diff(t.Context(), cluster, nil, false); err != nil {
 		t.Errorf("a folder without definitions: %v", err)

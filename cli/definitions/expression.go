@@ -12,10 +12,10 @@ import (
 	"cuelang.org/go/cue/token"
 )
 
-// maxHashes bounds how many # a literal gets. Nobody writes more.
+// maxHashes limits the number of # delimiters of a raw string.
 const maxHashes = 8
 
-// expressionOf is a value of JSON as CUE, in a stable order.
+// expressionOf converts a JSON value to CUE, with sorted keys.
 func expressionOf(value any) ast.Expr {
 	switch value := value.(type) {
 	case map[string]any:
@@ -31,7 +31,7 @@ func expressionOf(value any) ast.Expr {
 		}
 		return list
 	case string:
-		return textOf(value)
+		return stringLiteral(value)
 	case bool:
 		return ast.NewBool(value)
 	case int64:
@@ -42,7 +42,7 @@ func expressionOf(value any) ast.Expr {
 	return ast.NewNull()
 }
 
-// fieldOf is a field on a line of its own.
+// fieldOf returns a field that starts on a new line.
 func fieldOf(name string, value any) *ast.Field {
 	field := &ast.Field{Label: ast.NewString(name), Value: expressionOf(value)}
 	if ast.IsValidIdent(name) && !strings.ContainsAny(name[:1], "_#") && token.Lookup(name) == token.IDENT {
@@ -52,9 +52,9 @@ func fieldOf(name string, value any) *ast.Field {
 	return field
 }
 
-// textOf is a text as a literal in which it reads as it is, since it may be CUE itself: over as many lines, and with as many
-// # about it that nothing in it is an escape. A text for which there is no such literal is escaped.
-func textOf(text string) *ast.BasicLit {
+// stringLiteral returns a literal that keeps text readable, since it may be CUE itself: multi-line if needed, and with
+// enough # delimiters to avoid escapes. It falls back to an escaped string.
+func stringLiteral(text string) *ast.BasicLit {
 	if strings.ContainsFunc(text, func(char rune) bool { return unicode.IsControl(char) && char != '\n' && char != '\t' }) {
 		return ast.NewString(text)
 	}
@@ -70,16 +70,16 @@ func textOf(text string) *ast.BasicLit {
 		if strings.Contains(text, quote+hashes) || strings.Contains(text, `\`+hashes) {
 			continue
 		}
-		written := hashes + quote + raw + quote + hashes
-		if back, err := literal.Unquote(written); err == nil && back == text {
-			return ast.NewLit(token.STRING, written)
+		quoted := hashes + quote + raw + quote + hashes
+		if unquoted, err := literal.Unquote(quoted); err == nil && unquoted == text {
+			return ast.NewLit(token.STRING, quoted)
 		}
 		break
 	}
 	return ast.NewString(text)
 }
 
-// indented is a text with a tab before each line that is not empty.
+// indented prefixes each non-empty line with a tab.
 func indented(text string) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {

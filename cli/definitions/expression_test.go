@@ -21,13 +21,13 @@ var texts = []string{
 	"isHealth: context.output.status.phase == \"Running\" && \"\\(context.name)\" != \"\"\n",
 }
 
-func TestTextsReadAsTheyWere(t *testing.T) {
+func TestStringLiteralRoundTrip(t *testing.T) {
 	for _, text := range texts {
-		written := textOf(text)
+		written := stringLiteral(text)
 		if got, err := literal.Unquote(written.Value); err != nil || got != text {
 			t.Errorf("%q is written as %s, which reads as %q, %v", text, written.Value, got, err)
 		}
-		// Formatting moves the lines of a text to where the field is.
+		// Formatting re-indents a multi-line string.
 		nested := expressionOf(map[string]any{"a": map[string]any{"b": map[string]any{"text": text}}})
 		formatted, err := format.Node(&ast.File{Decls: nested.(*ast.StructLit).Elts})
 		if err != nil {
@@ -40,14 +40,14 @@ func TestTextsReadAsTheyWere(t *testing.T) {
 	}
 }
 
-func TestCUEInATextIsNotEscaped(t *testing.T) {
+func TestStringLiteralAvoidsEscapes(t *testing.T) {
 	for text, want := range map[string]string{
 		"plain":                       `"plain"`,
 		`phase == "Running"`:          `#"phase == "Running""#`,
 		"a: \"\\(b)\"\nisHealth: a\n": "#\"\"\"\n\ta: \"\\(b)\"\n\tisHealth: a\n\n\t\"\"\"#",
 		"a: #\"\\#(b)\"#\nc":          "##\"\"\"\n\ta: #\"\\#(b)\"#\n\tc\n\t\"\"\"##",
 	} {
-		if got := textOf(text).Value; got != want {
+		if got := stringLiteral(text).Value; got != want {
 			t.Errorf("%q: got\n%s\nwant\n%s", text, got, want)
 		}
 	}

@@ -8,18 +8,18 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// Keys of KubeVela's annotations and labels that stand under names of their own in a header.
+// KubeVela annotation and label keys that are renamed in a header.
 const (
 	descriptionAnnotation = "definition.oam.dev/description"
 	aliasAnnotation       = "definition.oam.dev/alias"
 	userPrefix            = "custom.definition.oam.dev/"
 )
 
-// foreignPrefixes start the keys of annotations and labels that others put there to manage the object.
+// foreignPrefixes match the annotations and labels that management tools add.
 var foreignPrefixes = []string{"kubectl.kubernetes.io/", "meta.helm.sh/", "helm.sh/", "app.kubernetes.io/"}
 
-// headerOf is the header of a definition in KubeVela's own form: `"name": {type: "component", ...}`. Attributes are all of
-// the spec but the template.
+// headerOf returns the header of a definition in KubeVela's format: `"name": {type: "component", ...}`. Its attributes
+// are the spec without the template.
 func headerOf(object *unstructured.Unstructured, typ string) *ast.Field {
 	annotations := object.GetAnnotations()
 	fields := []ast.Decl{fieldOf("type", typ)}
@@ -29,10 +29,10 @@ func headerOf(object *unstructured.Unstructured, typ string) *ast.Field {
 		}
 		delete(annotations, own.key)
 	}
-	if own := ownKeys(annotations); len(own) > 0 {
+	if own := authorKeys(annotations); len(own) > 0 {
 		fields = append(fields, fieldOf("annotations", own))
 	}
-	if own := ownKeys(object.GetLabels()); len(own) > 0 {
+	if own := authorKeys(object.GetLabels()); len(own) > 0 {
 		fields = append(fields, fieldOf("labels", own))
 	}
 	attributes, _, _ := unstructured.NestedMap(object.Object, "spec")
@@ -41,8 +41,8 @@ func headerOf(object *unstructured.Unstructured, typ string) *ast.Field {
 	return &ast.Field{Label: ast.NewString(object.GetName()), Value: structOf(fields)}
 }
 
-// ownKeys are the annotations or labels that the definition's author wrote, named as there.
-func ownKeys(values map[string]string) map[string]any {
+// authorKeys returns the annotations or labels that the author wrote, without KubeVela's prefix.
+func authorKeys(values map[string]string) map[string]any {
 	own := map[string]any{}
 	for key, value := range values {
 		if !slices.ContainsFunc(foreignPrefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) }) {

@@ -18,19 +18,18 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// ImportOptions say where to.
+// ImportOptions configures Import.
 type ImportOptions struct {
-	// To is the folder of definitions. It is made where it is not there.
+	// To is the destination folder. It is created if needed.
 	To string
-	// Overwrite replaces files that are there.
+	// Overwrite replaces existing files.
 	Overwrite bool
 }
 
-// Import writes each of KubeVela's definitions in a stream of YAML into a file of the folder, and returns what became of
-// each object in the stream. One that cannot be imported does not keep the others from it. The error is about the stream or
-// the folder itself.
+// Import writes each KubeVela definition in a YAML stream to a file, and returns a result for each object. It continues
+// past definitions that cannot be imported, and returns an error only for the stream or the folder.
 func Import(ctx context.Context, bench *offline.Workbench, input io.Reader, options ImportOptions) ([]Result, error) {
-	read, err := yamlstream.Read(input)
+	documents, err := yamlstream.Read(input)
 	if err != nil {
 		return nil, err
 	}
@@ -42,10 +41,10 @@ func Import(ctx context.Context, bench *offline.Workbench, input io.Reader, opti
 		return nil, fmt.Errorf("opening the folder of definitions: %w", err)
 	}
 	defer root.Close()
-	importer := &importer{bench: bench, folder: root, overwrite: options.Overwrite, taken: map[string]bool{}}
+	importer := &importer{bench: bench, folder: root, overwrite: options.Overwrite, seen: map[string]bool{}}
 	var results []Result
-	for _, one := range read {
-		results = append(results, importer.take(ctx, one))
+	for _, doc := range documents {
+		results = append(results, importer.importDocument(ctx, doc))
 	}
 	return results, nil
 }
@@ -54,15 +53,15 @@ type importer struct {
 	bench     *offline.Workbench
 	folder    *os.Root
 	overwrite bool
-	// taken are the places that this import has written.
-	taken map[string]bool
+	// seen holds the paths that this import has already handled.
+	seen map[string]bool
 }
 
-func (i *importer) take(ctx context.Context, one yamlstream.Document) Result {
-	if one.Err != nil {
-		return failed("-", "-", Skipped, one.Err)
+func (i *importer) importDocument(ctx context.Context, doc yamlstream.Document) Result {
+	if doc.Err != nil {
+		return failed("-", "-", Skipped, doc.Err)
 	}
-	object := &unstructured.Unstructured{Object: one.Object}
+	object := &unstructured.Unstructured{Object: doc.Object}
 	kind, name := cmp.Or(object.GetKind(), "-"), cmp.Or(object.GetName(), "-")
 	if !isVelaDefinition(object) {
 		return Result{Kind: kind, Name: name, Action: Skipped, Reason: "it is not a KubeVela definition"}
@@ -70,51 +69,51 @@ func (i *importer) take(ctx context.Context, one yamlstream.Document) Result {
 	if kind == stepKind && steptype.BuiltIn.Has(name) {
 		return Result{Kind: kind, Name: name, Action: Skipped, Reason: "it is built in"}
 	}
-	made, err := convert(object)
+	def, err := convert(object)
 	if err == nil {
-		err = made.check(ctx, i.bench)
+		err = def.check(ctx, i.bench)
 	}
 	if err != nil {
 		return failed(kind, name, Skipped, err)
 	}
-	action, err := i.write(made)
+	action, err := i.write(def)
 	if err != nil {
 		return failed(kind, name, Skipped, err)
 	}
-	return Result{Kind: kind, Name: name, Action: action, Reason: otherwise(object)}
+	return Result{Kind: kind, Name: name, Action: action, Reason: behaviorNote(object)}
 }
 
-// otherwise says what an imported definition does that it does not in KubeVela; empty where there is nothing.
-func otherwise(object *unstructured.Unstructured) string {
+// behaviorNote describes how an imported definition behaves differently than in KubeVela, or returns "".
+func behaviorNote(object *unstructured.Unstructured) string {
 	if stage, _, _ := unstructured.NestedString(object.Object, "spec", "stage"); stage != cue.StagePostDispatch {
 		return ""
 	}
 	return "KubeVela applies it once the component is there, and Wheelwright together with the component"
 }
 
-// write writes a definition, unless it is there. A file that holds another one is replaced with overwrite alone.
-func (i *importer) write(made imported) (Action, error) {
-	place := made.place()
-	if i.taken[place] {
+// write writes the file of a definition. It replaces different content only if overwrite is set.
+func (i *importer) write(def imported) (Action, error) {
+	file := def.filePath()
+	if i.seen[file] {
 		return Skipped, errors.New("it is in the input more than once: this one is not the first")
 	}
-	i.taken[place] = true
-	if info, err := i.folder.Stat(path.Join(made.folder, made.name)); err == nil && info.IsDir() {
-		return Skipped, fmt.Errorf("the folder %s/%s defines it already: keep one of the two", made.folder, made.name)
+	i.seen[file] = true
+	if info, err := i.folder.Stat(path.Join(def.folder, def.name)); err == nil && info.IsDir() {
+		return Skipped, fmt.Errorf("the folder %s/%s defines it already: keep one of the two", def.folder, def.name)
 	}
-	switch there, err := i.folder.ReadFile(place); {
-	case err == nil && string(there) == made.text:
+	switch existing, err := i.folder.ReadFile(file); {
+	case err == nil && string(existing) == def.text:
 		return Unchanged, nil
 	case err == nil && !i.overwrite:
-		return Skipped, fmt.Errorf("%s already exists and differs: --overwrite replaces it", place)
+		return Skipped, fmt.Errorf("%s already exists and differs: --overwrite replaces it", file)
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return Skipped, fmt.Errorf("reading what is there already: %w", err)
 	}
-	if err := i.folder.MkdirAll(made.folder, 0o755); err != nil {
-		return Skipped, fmt.Errorf("making the folder %s: %w", made.folder, err)
+	if err := i.folder.MkdirAll(def.folder, 0o755); err != nil {
+		return Skipped, fmt.Errorf("making the folder %s: %w", def.folder, err)
 	}
-	if err := i.folder.WriteFile(place, []byte(made.text), 0o644); err != nil {
-		return Skipped, fmt.Errorf("writing %s: %w", place, err)
+	if err := i.folder.WriteFile(file, []byte(def.text), 0o644); err != nil {
+		return Skipped, fmt.Errorf("writing %s: %w", file, err)
 	}
 	return Written, nil
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// vela is an object of KubeVela's with a template.
+// vela returns a KubeVela definition with the given template.
 func vela(kind, name, template string) string {
 	return velaWith(kind, name, "{schematic: {cue: {template: "+strconv.Quote(template)+"}}}")
 }
@@ -23,7 +23,7 @@ func velaWith(kind, name, spec string) string {
 
 const output = `output: {apiVersion: "v1", kind: "ConfigMap"}`
 
-func TestImportSaysWhatBecomesOfEachObject(t *testing.T) {
+func TestImportResults(t *testing.T) {
 	for name, tc := range map[string]struct {
 		input  string
 		action Action
@@ -36,7 +36,7 @@ func TestImportSaysWhatBecomesOfEachObject(t *testing.T) {
 		"the older version": {strings.Replace(vela("ComponentDefinition", "a", output), "v1beta1", "v1alpha2", 1), Written, "", false},
 		"a policy":          {vela("PolicyDefinition", "a", output), Skipped, "there is nothing like a PolicyDefinition here", true},
 		"another object":    {"apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}", Skipped, "it is not a KubeVela definition", false},
-		"one of Wheelwright's": {"apiVersion: core.wheelwright.dev/v1alpha1\nkind: ComponentDefinition\nmetadata: {name: a}", Skipped,
+		"a Wheelwright definition": {"apiVersion: core.wheelwright.dev/v1alpha1\nkind: ComponentDefinition\nmetadata: {name: a}", Skipped,
 			"it is not a KubeVela definition", false},
 		"terraform": {velaWith("ComponentDefinition", "a", "{schematic: {terraform: {configuration: x}}}"),
 			Skipped, "it is made with spec.schematic.terraform: only definitions in CUE can be imported", true},
@@ -51,11 +51,11 @@ func TestImportSaysWhatBecomesOfEachObject(t *testing.T) {
 			"op.#Load is not supported", true},
 		"a step that KubeVela implements": {vela("WorkflowStepDefinition", "apply-component", "parameter: {}"), Skipped, "in Go", true},
 		"a step that is built in":         {vela("WorkflowStepDefinition", "suspend", ""), Skipped, "it is built in", false},
-		"a package of KubeVela's": {vela("TraitDefinition", "a", "import \"vela/op\"\nx: op.#Apply"), Skipped,
+		"a KubeVela package": {vela("TraitDefinition", "a", "import \"vela/op\"\nx: op.#Apply"), Skipped,
 			`the template imports "vela/op"`, true},
 		"a package from elsewhere": {vela("WorkflowStepDefinition", "a", "import \"example.com/x\"\ny: x.y"), Skipped,
 			"a step can import only CUE's standard library", true},
-		"a package that is not there": {vela("ComponentDefinition", "a", "import \"nothing\"\n"+output+"\ny: nothing.y"), Skipped,
+		"an unknown package": {vela("ComponentDefinition", "a", "import \"nothing\"\n"+output+"\ny: nothing.y"), Skipped,
 			"a definition can import nothing but CUE's standard library", true},
 		"processing": {vela("TraitDefinition", "a", "processing: http: {}\npatch: {}"), Skipped,
 			"processing is not supported", true},
@@ -71,7 +71,7 @@ func TestImportSaysWhatBecomesOfEachObject(t *testing.T) {
 			velaWith("TraitDefinition", "a", "{stage: PostDispatch, schematic: {cue: {template: 'patch: metadata: labels: a: context.output.kind'}}}"),
 			Written, "KubeVela applies it once the component is there", false,
 		},
-		"a trait that reads what the component has become": {
+		"a trait that reads live status": {
 			velaWith("TraitDefinition", "a", "{stage: PostDispatch, schematic: {cue: {template: 'patch: metadata: labels: a: context.output.status.phase'}}}"),
 			Skipped, `reads context.output.status.phase, which does not exist yet when it is rendered: use a trait with phase: "post"`, true,
 		},
@@ -96,8 +96,7 @@ func TestImportSaysWhatBecomesOfEachObject(t *testing.T) {
 	}
 }
 
-// A file of many documents, lists among them, comes in as far as it can, and what was imported can be read and applied.
-func TestImportTakesAllThatItCan(t *testing.T) {
+func TestImportMultipleDocuments(t *testing.T) {
 	dir := t.TempDir()
 	component, policy := vela("ComponentDefinition", "a", output), vela("PolicyDefinition", "p", "")
 	list := "apiVersion: v1\nkind: List\nitems:\n- " + strings.ReplaceAll(vela("TraitDefinition", "b", "patch: {}"), "\n", "\n  ")
@@ -123,9 +122,9 @@ func TestImportTakesAllThatItCan(t *testing.T) {
 	}
 }
 
-func TestImportKeepsWhatIsThere(t *testing.T) {
+func TestImportKeepsExistingFiles(t *testing.T) {
 	dir := t.TempDir()
-	take := func(template string, overwrite bool) Result {
+	runImport := func(template string, overwrite bool) Result {
 		t.Helper()
 		results, err := Import(t.Context(), bench, strings.NewReader(vela("ComponentDefinition", "a", template)), ImportOptions{To: dir, Overwrite: overwrite})
 		if err != nil {
@@ -141,16 +140,16 @@ func TestImportKeepsWhatIsThere(t *testing.T) {
 		}
 		return string(content)
 	}
-	take(output, false)
+	runImport(output, false)
 	first := text()
-	if got := take(output, false); got.Action != Unchanged || got.Failed {
+	if got := runImport(output, false); got.Action != Unchanged || got.Failed {
 		t.Errorf("the same again: %+v", got)
 	}
-	if got := take(output+"\nparameter: {}", false); !got.Failed || !strings.Contains(got.Reason, "--overwrite") || text() != first {
-		t.Errorf("another one: %+v\n%s", got, text())
+	if got := runImport(output+"\nparameter: {}", false); !got.Failed || !strings.Contains(got.Reason, "--overwrite") || text() != first {
+		t.Errorf("different content: %+v\n%s", got, text())
 	}
-	if got := take(output+"\nparameter: {}", true); got.Action != Written || !strings.Contains(text(), "parameter") {
-		t.Errorf("another one, to be overwritten: %+v\n%s", got, text())
+	if got := runImport(output+"\nparameter: {}", true); got.Action != Written || !strings.Contains(text(), "parameter") {
+		t.Errorf("different content, to be overwritten: %+v\n%s", got, text())
 	}
 	if err := os.Rename(filepath.Join(dir, "component", "a.cue"), filepath.Join(dir, "outside.cue")); err != nil {
 		t.Fatal(err)
@@ -158,13 +157,12 @@ func TestImportKeepsWhatIsThere(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(dir, "component", "a"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if got := take(output, true); !got.Failed || !strings.Contains(got.Reason, "component/a defines it already") {
+	if got := runImport(output, true); !got.Failed || !strings.Contains(got.Reason, "component/a defines it already") {
 		t.Errorf("beside a folder: %+v", got)
 	}
 }
 
-// A link out of the folder leads nowhere.
-func TestImportStaysInTheFolder(t *testing.T) {
+func TestImportRejectsSymlinkEscape(t *testing.T) {
 	outside, dir := t.TempDir(), t.TempDir()
 	if err := os.Symlink(outside, filepath.Join(dir, "component")); err != nil {
 		t.Fatal(err)
@@ -181,9 +179,9 @@ func TestImportStaysInTheFolder(t *testing.T) {
 func filesIn(t *testing.T, dir string) []string {
 	t.Helper()
 	var files []string
-	err := fs.WalkDir(os.DirFS(dir), ".", func(at string, entry fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		if err == nil && !entry.IsDir() {
-			files = append(files, at)
+			files = append(files, name)
 		}
 		return err
 	})

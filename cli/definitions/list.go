@@ -29,16 +29,16 @@ func List(ctx context.Context, cluster client.Client) ([]Listed, error) {
 		if err != nil {
 			return nil, err
 		}
-		for _, one := range installed {
-			summary := builtin.Summary(definition.Definition{Files: one.Content.Files})
-			listed = append(listed, Listed{Kind: one.Kind, Name: one.Name, Source: "cluster", Version: one.Content.Version, Description: summary})
+		for _, def := range installed {
+			summary := builtin.Summary(definition.Definition{Files: def.Content.Files})
+			listed = append(listed, Listed{Kind: def.Kind, Name: def.Name, Source: "cluster", Version: def.Content.Version, Description: summary})
 		}
 	}
 	for _, kind := range []string{builtin.Component, builtin.Trait} {
 		for _, name := range builtin.Names(kind) {
-			replaced := slices.ContainsFunc(listed, func(one Listed) bool { return one.Kind == kindIn(kind) && one.Name == name })
+			replaced := slices.ContainsFunc(listed, func(def Listed) bool { return def.Kind == kindForFolder(kind) && def.Name == name })
 			if found, ok := builtin.Find(kind, name); ok && !replaced {
-				listed = append(listed, Listed{Kind: kindIn(kind), Name: name, Source: "built-in", Version: found.Version, Description: builtin.Summary(found.Definition)})
+				listed = append(listed, Listed{Kind: kindForFolder(kind), Name: name, Source: "built-in", Version: found.Version, Description: builtin.Summary(found.Definition)})
 			}
 		}
 	}

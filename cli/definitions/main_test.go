@@ -14,10 +14,10 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// clusterConfig reaches the control plane that all tests of this package share. Each test has names of its own.
+// clusterConfig is for the control plane that all tests of this package share.
 var clusterConfig *rest.Config
 
-// bench serves all tests of the package.
+// bench is shared by all tests.
 var bench *offline.Workbench
 
 func TestMain(m *testing.M) {

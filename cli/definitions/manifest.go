@@ -15,8 +15,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// WriteYAML writes definitions as kubectl applies them. CUE stands there as its author wrote it, so that a change reads
-// well in git: an encoder would put every text with a tab on one line.
+// WriteYAML writes definitions as manifests. It emits CUE as block scalars for readable diffs; a YAML encoder would put
+// any text with tabs on one line.
 func WriteYAML(out io.Writer, definitions []Definition) error {
 	for i, definition := range definitions {
 		if i > 0 {
@@ -49,7 +49,7 @@ func (d Definition) yaml() string {
 	return strings.Join(lines, "\n") + "\n"
 }
 
-// plain is a name in YAML, quoted where it would be read as something else.
+// plain returns name as a YAML scalar, quoted if necessary.
 func plain(name string) string {
 	text, err := yaml.Marshal(name)
 	if err != nil {
@@ -58,15 +58,15 @@ func plain(name string) string {
 	return strings.TrimSpace(string(text))
 }
 
-// block is a text in YAML as it stands, every line indented; or on one line in quotes where a block cannot hold it.
+// block returns text as an indented block scalar, or as a quoted string if a block cannot represent it.
 func block(text string, indent int) string {
 	if !fitsBlock(text) {
-		quoted, _ := json.Marshal(text) // fails for no string; JSON is YAML
+		quoted, _ := json.Marshal(text) // cannot fail for a string, and JSON is valid YAML
 		return string(quoted)
 	}
 	header := "|"
 	if strings.ContainsAny(text[:1], " \t\n") {
-		header += "2" // how far in, as the first line does not tell
+		header += "2" // explicit indentation indicator
 	}
 	switch {
 	case !strings.HasSuffix(text, "\n"):
@@ -83,7 +83,7 @@ func block(text string, indent int) string {
 	return header + "\n" + strings.Join(lines, "\n")
 }
 
-// fitsBlock tells whether a block brings a text back as it is.
+// fitsBlock reports whether text round-trips through a block scalar.
 func fitsBlock(text string) bool {
 	if strings.TrimSpace(text) == "" || !utf8.ValidString(text) {
 		return false
@@ -93,14 +93,14 @@ func fitsBlock(text string) bool {
 		switch char {
 		case '\n', '\t':
 			return false
-		case 0x7f, 0x85, 0x2028, 0x2029, 0xfeff: // a control character, other ends of lines, and a mark of byte order
+		case 0x7f, 0x85, 0x2028, 0x2029, 0xfeff: // DEL, Unicode line breaks and the byte order mark
 			return true
 		}
 		return char < ' ' || char > 0x7f && char < 0xa0
 	})
 }
 
-// WriteJSON writes definitions as one list, as kubectl applies it.
+// WriteJSON writes definitions as a List that kubectl can apply.
 func WriteJSON(out io.Writer, definitions []Definition) error {
 	items := make([]any, 0, len(definitions))
 	for _, definition := range definitions {

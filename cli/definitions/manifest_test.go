@@ -19,15 +19,14 @@ func traitOf(name string, files map[string]string) Definition {
 	}}
 }
 
-// What is printed for git is what would be applied, whatever the texts are.
-func TestManifestsReadAsTheyWere(t *testing.T) {
+func TestManifestRoundTrip(t *testing.T) {
 	for _, text := range texts {
 		wanted := traitOf("123", map[string]string{"template.cue": text, "b.cue": "x"})
 		var asYAML, asJSON bytes.Buffer
 		if err := WriteYAML(&asYAML, []Definition{wanted, traitOf("next", nil)}); err != nil {
 			t.Fatal(err)
 		}
-		first, _, _ := strings.Cut(asYAML.String(), "---\n") // the last line ends where it did
+		first, _, _ := strings.Cut(asYAML.String(), "---\n") // keeps the final newline
 		object := &corev1alpha1.TraitDefinition{}
 		if err := yaml.UnmarshalStrict([]byte(first), object); err != nil {
 			t.Errorf("%q: %v:\n%s", text, err, first)
@@ -51,7 +50,7 @@ func TestManifestsReadAsTheyWere(t *testing.T) {
 	}
 }
 
-func TestCUEStandsInYAMLAsItIsWritten(t *testing.T) {
+func TestWriteYAMLUsesBlockScalars(t *testing.T) {
 	var out bytes.Buffer
 	first := traitOf("a", map[string]string{"template.cue": "parameters: {\n\tname: \"x\"\n}\n"})
 	if err := WriteYAML(&out, []Definition{first, traitOf("b", nil)}); err != nil {

@@ -9,14 +9,14 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// parts are the texts that make a definition: its files, and what it holds beside them, named as in a folder.
+// parts returns the files of a definition, including its metadata file, by name.
 func (d Definition) parts() map[string]string {
 	parts := map[string]string{definition.MetadataFile: strings.Join(d.metadata(), "\n") + "\n"}
 	maps.Copy(parts, d.Content.Files)
 	return parts
 }
 
-// metadata is what a definition holds beside its files, in lines of YAML.
+// metadata returns the fields other than files, as lines of YAML.
 func (d Definition) metadata() []string {
 	lines := []string{"apiVersion: " + d.Content.APIVersion}
 	if d.Content.Version != "" {
@@ -35,8 +35,8 @@ func (d Definition) metadata() []string {
 }
 
 // differingParts names the parts that differ, in a stable order.
-func differingParts(one, other Definition) []string {
-	first, second := one.parts(), other.parts()
+func differingParts(left, right Definition) []string {
+	first, second := left.parts(), right.parts()
 	all := maps.Clone(first)
 	maps.Copy(all, second)
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(name string) bool {

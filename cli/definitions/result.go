@@ -12,7 +12,7 @@ import (
 type Action string
 
 const (
-	// Created and Configured definitions were written to a cluster, Unchanged ones are there already.
+	// Created and Configured definitions were written to a cluster. Unchanged ones were up to date.
 	Created    Action = "created"
 	Configured Action = "configured"
 	Unchanged  Action = "unchanged"
@@ -23,14 +23,14 @@ const (
 	Skipped Action = "skipped"
 )
 
-// Result is what became of one definition.
+// Result is the result of applying or importing one definition.
 type Result struct {
 	Kind   string `json:"kind"`
 	Name   string `json:"name"`
 	Action Action `json:"action"`
-	// Reason says in a sentence why something was not done, and what to do; or what is different from KubeVela.
+	// Reason explains a failure or skip, or a difference from KubeVela.
 	Reason string `json:"reason,omitempty"`
-	// Failed is set where it should have been done.
+	// Failed distinguishes errors from intentional skips.
 	Failed bool `json:"failed,omitempty"`
 }
 
@@ -56,7 +56,7 @@ func Print(out io.Writer, results []Result) error {
 	for _, result := range results {
 		action := string(result.Action)
 		if result.Reason != "" {
-			action += ": " + terminal.Clean(result.Reason) // a table has one line for each
+			action += ": " + terminal.Clean(result.Reason) // keep the row on one line
 		}
 		fmt.Fprintf(table, "%s\t%s\t%s\n", result.Kind, result.Name, action)
 	}

@@ -14,51 +14,51 @@ import (
 	"wheelwright.dev/wheelwright/shared/render"
 )
 
-// TestAnImportedDefinitionIsTheOneThatItWas makes KubeVela's objects of files, imports them, and renders and judges a
-// component with a trait by the files and by what was imported.
-func TestAnImportedDefinitionIsTheOneThatItWas(t *testing.T) {
+// Converts files to KubeVela objects and imports them. The result must have the same output and health as the
+// originals.
+func TestImportRoundTrip(t *testing.T) {
 	folder := t.TempDir()
 	original := map[string]string{}
 	var documents []string
-	for place, spec := range map[string]map[string]any{
+	for file, spec := range map[string]map[string]any{
 		"component/queue.cue": {"workload": map[string]any{"definition": map[string]any{"apiVersion": "apps/v1", "kind": "StatefulSet"}}},
 		"trait/watched.cue":   {"podDisruptive": true, "appliesToWorkloads": []any{"statefulsets.apps"}},
 	} {
-		text, err := os.ReadFile(filepath.Join("testdata", place))
+		text, err := os.ReadFile(filepath.Join("testdata", file))
 		if err != nil {
 			t.Fatal(err)
 		}
-		original[place] = string(text)
-		documents = append(documents, velaObject(t, place, string(text), spec))
+		original[file] = string(text)
+		documents = append(documents, velaObject(t, file, string(text), spec))
 	}
 	results, err := Import(t.Context(), bench, strings.NewReader(strings.Join(documents, "---\n")), ImportOptions{To: folder})
 	if err != nil || Failures(results) > 0 {
 		t.Fatalf("importing: %v, %+v", err, results)
 	}
 	imported := map[string]string{}
-	for place := range original {
-		text, err := os.ReadFile(filepath.Join(folder, place))
+	for file := range original {
+		text, err := os.ReadFile(filepath.Join(folder, file))
 		if err != nil {
 			t.Fatal(err)
 		}
-		imported[place] = string(text)
+		imported[file] = string(text)
 	}
 	for _, properties := range []string{
 		`{"topics": ["a", "b"], "workers": 2}`, `{"topics": [], "quiet": true}`, `{"topics": ["x"], "workers": 7, "quiet": false}`,
 	} {
-		want, got := outcome(t, original, properties), outcome(t, imported, properties)
+		want, got := renderAndAssess(t, original, properties), renderAndAssess(t, imported, properties)
 		if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("%s (-by the file +imported):\n%s", properties, diff)
+			t.Errorf("%s (-original +imported):\n%s", properties, diff)
 		}
 	}
-	for place := range original {
-		if diff := cmp.Diff(header(t, original[place]), header(t, imported[place])); diff != "" {
-			t.Errorf("the header of %s (-was +is):\n%s", place, diff)
+	for file := range original {
+		if diff := cmp.Diff(header(t, original[file]), header(t, imported[file])); diff != "" {
+			t.Errorf("the header of %s (-was +is):\n%s", file, diff)
 		}
 	}
-	whole := outcome(t, original, `{"topics": ["a"], "workers": 2}`)
-	if !strings.Contains(whole, "WATCHED_BY") || !strings.Contains(whole, "is no line break") {
-		t.Errorf("the definitions do not do what this test is about:\n%s", whole)
+	rendered := renderAndAssess(t, original, `{"topics": ["a"], "workers": 2}`)
+	if !strings.Contains(rendered, "WATCHED_BY") || !strings.Contains(rendered, "is no line break") {
+		t.Errorf("the fixtures lack the expected output:\n%s", rendered)
 	}
 	for _, want := range []string{
 		"import (\n", `description: #"Works off a queue, "first come, first served"."#`, `"ui-hidden": "true"`, "healthPolicy: #\"\"\"\n",
@@ -70,11 +70,11 @@ func TestAnImportedDefinitionIsTheOneThatItWas(t *testing.T) {
 	}
 }
 
-// velaObject is the object that KubeVela makes of a file, with spec beside template and status.
-func velaObject(t *testing.T, place, text string, spec map[string]any) string {
+// velaObject returns the object that KubeVela would create from a file, with additional spec fields.
+func velaObject(t *testing.T, file, text string, spec map[string]any) string {
 	t.Helper()
 	form, head := formOf(t, text), header(t, text)
-	kind := map[string]string{"component": componentKind, "trait": traitKind}[filepath.Dir(place)]
+	kind := map[string]string{"component": componentKind, "trait": traitKind}[filepath.Dir(file)]
 	status := map[string]any{"customStatus": head.CustomStatus}
 	if policy := head.HealthPolicy; policy != "" {
 		status["healthPolicy"] = policy
@@ -124,18 +124,18 @@ func header(t *testing.T, text string) headerTexts {
 	return headerTexts{found.Name, found.Type, texts}
 }
 
-// outcome renders a component with a trait and judges both over live objects.
-func outcome(t *testing.T, files map[string]string, properties string) string {
+// renderAndAssess renders a component with a trait, and assesses its health against live objects.
+func renderAndAssess(t *testing.T, files map[string]string, properties string) string {
 	t.Helper()
 	compiler := render.NewCompiler()
-	of := func(place string) definition.Definition {
-		return definition.Definition{Name: "it", APIVersion: "v1", Files: map[string]string{"it.cue": files[place]}}
+	load := func(file string) definition.Definition {
+		return definition.Definition{Name: "it", APIVersion: "v1", Files: map[string]string{"it.cue": files[file]}}
 	}
-	component, err := compiler.Component(of("component/queue.cue"))
+	component, err := compiler.Component(load("component/queue.cue"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	trait, err := compiler.Trait(definition.Trait{Definition: of("trait/watched.cue")})
+	trait, err := compiler.Trait(definition.Trait{Definition: load("trait/watched.cue")})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,29 +17,29 @@ import (
 // specField is the spec in a set of managed fields.
 const specField = "f:spec"
 
-// takeOver gives the ownership of the spec to FieldManager, whoever has it, and changes nothing else. Applying then takes
-// out what the folder does not have, which would stay for as long as others own it, and does so in one write.
+// takeOver transfers ownership of the whole spec to FieldManager, without changing it. The following apply then also
+// removes foreign fields, in one write.
 func takeOver(ctx context.Context, cluster client.Client, live client.Object, options ...client.PatchOption) error {
 	owned := live.DeepCopyObject().(client.Object)
-	entries, parted, err := partSpecs(live.GetManagedFields())
+	entries, managers, err := splitSpecOwnership(live.GetManagedFields())
 	if err != nil {
 		return err
 	}
 	owned.SetManagedFields(entries)
-	patch, err := csaupgrade.UpgradeManagedFieldsPatch(owned, parted, FieldManager)
+	patch, err := csaupgrade.UpgradeManagedFieldsPatch(owned, managers, FieldManager)
 	if err != nil || patch == nil {
 		return err
 	}
 	return cluster.Patch(ctx, owned, client.RawPatch(types.JSONPatchType, patch), options...)
 }
 
-// partSpecs puts what others own of the spec into entries of their own, and names the managers of these. What they own
-// besides, as labels, stays theirs.
-func partSpecs(entries []metav1.ManagedFieldsEntry) ([]metav1.ManagedFieldsEntry, sets.Set[string], error) {
+// splitSpecOwnership moves the spec fields of other managers into separate entries, and returns the manager names of
+// these. Other fields, such as labels, keep their owners.
+func splitSpecOwnership(entries []metav1.ManagedFieldsEntry) ([]metav1.ManagedFieldsEntry, sets.Set[string], error) {
 	var all []metav1.ManagedFieldsEntry
-	parted := sets.New[string]()
+	managers := sets.New[string]()
 	for i, entry := range entries {
-		spec, rest, err := partSpec(entry)
+		spec, rest, err := splitEntry(entry)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -47,20 +47,20 @@ func partSpecs(entries []metav1.ManagedFieldsEntry) ([]metav1.ManagedFieldsEntry
 			all = append(all, entry)
 			continue
 		}
-		taken := entry
-		taken.Manager, taken.Operation, taken.FieldsV1 = fmt.Sprintf("%s-%d", FieldManager, i), metav1.ManagedFieldsOperationUpdate, spec
-		all = append(all, taken)
-		parted.Insert(taken.Manager)
+		specEntry := entry
+		specEntry.Manager, specEntry.Operation, specEntry.FieldsV1 = fmt.Sprintf("%s-%d", FieldManager, i), metav1.ManagedFieldsOperationUpdate, spec
+		all = append(all, specEntry)
+		managers.Insert(specEntry.Manager)
 		if rest != nil {
 			entry.FieldsV1 = rest
 			all = append(all, entry)
 		}
 	}
-	return all, parted, nil
+	return all, managers, nil
 }
 
-// partSpec parts an entry into what it has of the spec and what it has besides. Either may be nil.
-func partSpec(entry metav1.ManagedFieldsEntry) (spec, rest *metav1.FieldsV1, err error) {
+// splitEntry splits an entry into spec fields and the rest. Either may be nil.
+func splitEntry(entry metav1.ManagedFieldsEntry) (spec, rest *metav1.FieldsV1, err error) {
 	fields := map[string]json.RawMessage{}
 	if entry.FieldsV1 == nil || entry.Subresource != "" {
 		return nil, entry.FieldsV1, nil
@@ -94,11 +94,11 @@ func isOurs(entry metav1.ManagedFieldsEntry) bool {
 	return entry.Manager == FieldManager && entry.Operation == metav1.ManagedFieldsOperationApply
 }
 
-// ownersOfSpec names those who own something of the spec, but for FieldManager.
+// ownersOfSpec returns the other field managers that own spec fields.
 func ownersOfSpec(entries []metav1.ManagedFieldsEntry) []string {
 	var owners []string
 	for _, entry := range entries {
-		if spec, _, err := partSpec(entry); err == nil && spec != nil && !isOurs(entry) {
+		if spec, _, err := splitEntry(entry); err == nil && spec != nil && !isOurs(entry) {
 			owners = append(owners, entry.Manager)
 		}
 	}

@@ -13,39 +13,38 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// velaPackages begins the paths of KubeVela's own packages, which call a cluster or a server while they are evaluated.
+// velaPackages is the import prefix of KubeVela's packages, which make network calls during evaluation.
 const velaPackages = "vela"
 
-// template is a definition's CUE, parted into what stands at the top of a file and what stands in `template: {...}`.
+// template is a definition's CUE, split into its imports and the body of `template: {...}`.
 type template struct {
 	imports []ast.Decl
 	specs   []*ast.ImportSpec
 	body    []ast.Decl
 }
 
-// parseTemplate reads a template.
 func parseTemplate(text string) (*template, error) {
 	file, err := parser.ParseFile("template", text, parser.ParseComments)
 	if err != nil {
 		return nil, fmt.Errorf("the template is not valid CUE: %w", cue.NewError(cue.ProblemsOf(err)))
 	}
-	read := &template{}
+	parsed := &template{}
 	for _, group := range ast.Comments(file) {
-		read.body = append(read.body, group)
+		parsed.body = append(parsed.body, group)
 	}
 	for _, decl := range file.Decls {
 		switch decl := decl.(type) {
-		case *ast.Package: // the file that it goes to has none
+		case *ast.Package: // the output file has no package clause
 		case *ast.ImportDecl:
-			read.imports, read.specs = append(read.imports, decl), append(read.specs, decl.Specs...)
+			parsed.imports, parsed.specs = append(parsed.imports, decl), append(parsed.specs, decl.Specs...)
 		default:
-			read.body = append(read.body, decl)
+			parsed.body = append(parsed.body, decl)
 		}
 	}
-	return read, nil
+	return parsed, nil
 }
 
-// checkImports is for components and traits.
+// checkImports restricts components and traits to CUE's standard library.
 func (t *template) checkImports() error {
 	for _, spec := range t.specs {
 		name, err := literal.Unquote(spec.Path.Value)
@@ -59,7 +58,7 @@ func (t *template) checkImports() error {
 	return nil
 }
 
-// writeFile writes a definition in KubeVela's own form: imports, header, and the rest of the template in braces.
+// writeFile formats a definition in KubeVela's format: imports, header and template body.
 func writeFile(header *ast.Field, content *template) (string, error) {
 	for _, decl := range content.body {
 		if pos := decl.Pos(); pos.RelPos() < token.Newline {
@@ -75,7 +74,7 @@ func writeFile(header *ast.Field, content *template) (string, error) {
 	return string(text), nil
 }
 
-// structOf is a struct with a line for each field.
+// structOf returns a struct with one field per line.
 func structOf(decls []ast.Decl) *ast.StructLit {
 	return &ast.StructLit{Lbrace: token.Blank.Pos(), Elts: decls, Rbrace: token.Newline.Pos()}
 }

@@ -11,18 +11,18 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// leftError is about parts of an object that belong to others, and are not in the folder or differ there.
-type leftError struct {
+// foreignPartsError reports parts that other field managers own and that differ from the folder.
+type foreignPartsError struct {
 	parts, managers []string
 }
 
-// Error names the parts, their owners and what takes them over.
-func (e *leftError) Error() string {
+// Error names the parts and their managers, and suggests --force.
+func (e *foreignPartsError) Error() string {
 	return fmt.Sprintf("applied, but %s is not as in the folder: it belongs to %s; --force takes it over",
 		strings.Join(e.parts, ", "), strings.Join(e.managers, ", "))
 }
 
-// explain says in words what an API server means that refuses a definition, and what to do.
+// explain adds the likely cause and fix to an API error.
 func explain(err error) error {
 	switch {
 	case isNotServed(err):
@@ -36,7 +36,7 @@ func explain(err error) error {
 	return err
 }
 
-// explainConflict names the field managers that own what would be changed.
+// explainConflict names the conflicting fields and their managers.
 func explainConflict(err error) error {
 	status := apierrors.APIStatus(nil)
 	if !errors.As(err, &status) || status.Status().Details == nil {
@@ -62,7 +62,7 @@ func explainConflict(err error) error {
 
 func isNotServed(err error) bool { return meta.IsNoMatchError(err) }
 
-// isTooLarge knows the answers of the API server and of its etcd, of which either may be the first to refuse.
+// isTooLarge matches the size errors of both the API server and etcd.
 func isTooLarge(err error) bool {
 	return apierrors.IsRequestEntityTooLargeError(err) || strings.Contains(err.Error(), "request is too large") ||
 		strings.Contains(err.Error(), "trying to send message larger than max")
