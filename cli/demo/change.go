@@ -23,8 +23,8 @@ const (
 	greeting = "welcome"
 )
 
-// change edits one parameter and shows how the hub's reading goes by way of Unknown to Healthy at the new revision, and
-// never stays Healthy on the word of the old one.
+// change edits one parameter and shows the feedback going through Unknown to Healthy at the new revision. The old
+// revision's health never counts.
 func (d *demo) change(ctx context.Context) error {
 	d.steps.Printf("\nChanging one parameter: greeting of the %s, from hello to %s, on one cluster first.\n", changed, greeting)
 	before, err := d.revisions(ctx)
@@ -34,7 +34,7 @@ func (d *demo) change(ctx context.Context) error {
 	if err := d.edit(ctx); err != nil {
 		return err
 	}
-	began, trail := time.Now(), newTrail()
+	start, history := time.Now(), newTimeline()
 	app, err := d.awaitReady(ctx, "delivering the change", func(app *corev1alpha1.Application) error {
 		rows, err := readings.List(ctx, d.hubClient, app)
 		if err != nil {
@@ -45,21 +45,21 @@ func (d *demo) change(ctx context.Context) error {
 				row.State == string(dispatch.Healthy) && row.Revision == before[row.Cluster] {
 				return fmt.Errorf("%s on %s was read healthy at the old revision %s", changed, row.Cluster, row.Revision)
 			}
-			trail.note(row, time.Since(began))
+			history.record(row, time.Since(start))
 		}
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	d.steps.Printf("\n%s", trail.String())
+	d.steps.Printf("\n%s", history.String())
 	if err := d.checkArrival(ctx); err != nil {
 		return err
 	}
 	return d.printTable(ctx, app)
 }
 
-// edit patches the greeting, and lets one cluster have it before the other one.
+// edit patches the greeting, with a rollout to one cluster at a time.
 func (d *demo) edit(ctx context.Context) error {
 	app := &corev1alpha1.Application{}
 	if err := d.hubClient.Get(ctx, application, app); err != nil {
@@ -108,7 +108,7 @@ func (d *demo) revisions(ctx context.Context) (map[string]string, error) {
 	return revisions, nil
 }
 
-// checkArrival looks at the spokes themselves.
+// checkArrival verifies the change directly on the spokes.
 func (d *demo) checkArrival(ctx context.Context) error {
 	for _, spoke := range d.fleet.Spokes() {
 		spokeClient, err := live.Connect(spoke.Config)

@@ -18,13 +18,13 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// remains are the kinds that a delivered Application leaves traces in, with the labels that find them.
+// The kinds that a delivered Application creates, with the labels that select them.
 var (
-	hubRemains = []remain{
+	hubResources = []resourceSelector{
 		{schema.GroupVersionKind{Group: "work.open-cluster-management.io", Version: "v1", Kind: "ManifestWork"}, client.MatchingLabels{dispatch.KindLabel: dispatch.KindObject}},
 		{schema.GroupVersionKind{Group: "apps", Version: "v1", Kind: "ControllerRevision"}, client.HasLabels{applicationcontroller.ApplicationUIDLabel}},
 	}
-	spokeRemains = []remain{
+	spokeResources = []resourceSelector{
 		{corev1alpha1.GroupVersion.WithKind("Component"), client.MatchingLabels{}},
 		{corev1alpha1.GroupVersion.WithKind("ResourceTracker"), client.MatchingLabels{}},
 		{schema.GroupVersionKind{Group: "work.open-cluster-management.io", Version: "v1", Kind: "AppliedManifestWork"}, client.MatchingLabels{dispatch.KindLabel: dispatch.KindObject}},
@@ -34,7 +34,7 @@ var (
 	}
 )
 
-type remain struct {
+type resourceSelector struct {
 	kind   schema.GroupVersionKind
 	labels client.ListOption
 }
@@ -46,12 +46,12 @@ func (d *demo) delete(ctx context.Context) error {
 	if err := d.hubClient.Delete(ctx, app); err != nil {
 		return fmt.Errorf("deleting application shop: %w", err)
 	}
-	news, done := d.steps.Follow("withdrawing it from both clusters, dependents first")
+	update, done := d.steps.Follow("withdrawing it from both clusters, dependents first")
 	err := d.follow(ctx, func(event watch.EventType, app *corev1alpha1.Application) (bool, error) {
 		if event == watch.Deleted {
 			return true, nil
 		}
-		news(summary(app))
+		update(summary(app))
 		return false, nil
 	})
 	done(err)
@@ -59,48 +59,48 @@ func (d *demo) delete(ctx context.Context) error {
 		return fmt.Errorf("application shop is not gone: %w", err)
 	}
 	return d.steps.Run("nothing is left on the hub and the spokes, but the namespace, which Wheelwright never deletes", func() error {
-		return d.awaitNothing(ctx)
+		return d.awaitCleanup(ctx)
 	})
 }
 
-// awaitNothing waits for the last traces: Kubernetes' garbage collector takes a moment for what belonged to the Application.
-func (d *demo) awaitNothing(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// awaitCleanup waits for the garbage collector to delete the Application's remaining objects.
+func (d *demo) awaitCleanup(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
-	var left []string
+	var remaining []string
 	err := wait.PollUntilContextCancel(ctx, 100*time.Millisecond, true, func(ctx context.Context) (bool, error) {
 		var err error
-		left, err = d.left(ctx)
-		return len(left) == 0, err
+		remaining, err = d.remaining(ctx)
+		return len(remaining) == 0, err
 	})
 	if err != nil {
-		return fmt.Errorf("there is still %s: %w", strings.Join(left, ", "), err)
+		return fmt.Errorf("there is still %s: %w", strings.Join(remaining, ", "), err)
 	}
 	return nil
 }
 
-func (d *demo) left(ctx context.Context) ([]string, error) {
-	left, err := find(ctx, d.fleet.Hub(), hubRemains)
+func (d *demo) remaining(ctx context.Context) ([]string, error) {
+	remaining, err := find(ctx, d.fleet.Hub(), hubResources)
 	if err != nil {
 		return nil, err
 	}
 	for _, spoke := range d.fleet.Spokes() {
-		some, err := find(ctx, spoke, spokeRemains)
+		onSpoke, err := find(ctx, spoke, spokeResources)
 		if err != nil {
 			return nil, err
 		}
-		left = append(left, some...)
+		remaining = append(remaining, onSpoke...)
 	}
-	return left, nil
+	return remaining, nil
 }
 
-func find(ctx context.Context, cluster fleet.Cluster, remains []remain) ([]string, error) {
+func find(ctx context.Context, cluster fleet.Cluster, selectors []resourceSelector) ([]string, error) {
 	reader, err := client.New(cluster.Config, client.Options{})
 	if err != nil {
 		return nil, err
 	}
 	var found []string
-	for _, r := range remains {
+	for _, r := range selectors {
 		list := &metav1.PartialObjectMetadataList{}
 		list.SetGroupVersionKind(r.kind)
 		if err := reader.List(ctx, list, r.labels); err != nil {

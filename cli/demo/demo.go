@@ -1,5 +1,3 @@
-// Package demo shows Wheelwright at work on a running fleet: an Application delivered, changed and deleted. It fails when
-// anything is not as it says.
 package demo
 
 import (
@@ -20,8 +18,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// patience bounds each wait, so that a demonstration which hangs says where.
-const patience = 2 * time.Minute
+// waitTimeout limits each wait, so that a stuck demo reports the step.
+const waitTimeout = 2 * time.Minute
 
 // application of the quickstart.
 var application = types.NamespacedName{Namespace: "shop", Name: "shop"}
@@ -32,22 +30,22 @@ type demo struct {
 	hubClient client.WithWatch
 }
 
-// Run tells the story on a fleet that is up.
+// Run delivers, changes and deletes the quickstart Application on a running fleet.
 func Run(ctx context.Context, f fleet.Fleet, steps *terminal.Steps) error {
 	hubClient, err := live.Connect(f.Hub().Config)
 	if err != nil {
 		return fmt.Errorf("cannot reach the hub: %w", err)
 	}
 	d := &demo{steps: steps, fleet: f, hubClient: hubClient}
-	for _, act := range []func(context.Context) error{d.deliver, d.change, d.delete} {
-		if err := act(ctx); err != nil {
+	for _, step := range []func(context.Context) error{d.deliver, d.change, d.delete} {
+		if err := step(ctx); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// deliver applies the quickstart and waits until the hub reads every component healthy on every cluster.
+// deliver applies the quickstart and waits until the hub reports every component healthy on every cluster.
 func (d *demo) deliver(ctx context.Context) error {
 	d.steps.Printf("\nApplying examples/quickstart to the hub: a definition, and an application of it for both clusters.\n")
 	for _, name := range []string{"definition.yaml", "application.yaml"} {

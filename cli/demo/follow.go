@@ -15,29 +15,29 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// late is how long a delivery of the demonstration can take before its progress comes with advice.
-const late = 30 * time.Second
+// adviceDelay is how long a delivery may take before its progress includes troubleshooting advice.
+const adviceDelay = 30 * time.Second
 
-// follow watches the application until the condition holds. A condition that fails ends it.
-func (d *demo) follow(ctx context.Context, holds func(watch.EventType, *corev1alpha1.Application) (bool, error)) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// follow watches the application until done returns true or an error.
+func (d *demo) follow(ctx context.Context, done func(watch.EventType, *corev1alpha1.Application) (bool, error)) error {
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
-	return rollouts.Follow(ctx, d.hubClient, application, holds)
+	return rollouts.Follow(ctx, d.hubClient, application, done)
 }
 
-// awaitReady follows the application until the hub calls its current generation ready. Each look at it is passed on.
-func (d *demo) awaitReady(ctx context.Context, what string, look func(*corev1alpha1.Application) error) (*corev1alpha1.Application, error) {
-	news, done := d.steps.Follow(what)
+// awaitReady watches the application until its current generation is ready. It calls observe, if set, on each update.
+func (d *demo) awaitReady(ctx context.Context, title string, observe func(*corev1alpha1.Application) error) (*corev1alpha1.Application, error) {
+	update, done := d.steps.Follow(title)
 	var last *corev1alpha1.Application
-	began := time.Now()
+	start := time.Now()
 	err := d.follow(ctx, func(event watch.EventType, app *corev1alpha1.Application) (bool, error) {
 		if event == watch.Deleted {
 			return false, errors.New("application shop has been deleted by somebody else")
 		}
 		last = app
-		news(progress(app, time.Since(began)))
-		if look != nil {
-			if err := look(app); err != nil {
+		update(progress(app, time.Since(start)))
+		if observe != nil {
+			if err := observe(app); err != nil {
 				return false, err
 			}
 		}
@@ -56,10 +56,10 @@ func ready(app *corev1alpha1.Application) bool {
 	return c != nil && c.Status == metav1.ConditionTrue && c.ObservedGeneration == app.Generation && counts.Healthy == counts.Desired
 }
 
-// progress is a plain count while a delivery is on time. The hub's message, with its advice, is for one that is late or has failed.
+// progress returns a plain count, or the hub's full message if the delivery is late or has failed.
 func progress(app *corev1alpha1.Application, elapsed time.Duration) string {
 	c := meta.FindStatusCondition(app.Status.Conditions, condition.Ready)
-	if c == nil || c.ObservedGeneration != app.Generation || c.Reason != condition.ReasonProgressing || elapsed > late {
+	if c == nil || c.ObservedGeneration != app.Generation || c.Reason != condition.ReasonProgressing || elapsed > adviceDelay {
 		return summary(app)
 	}
 	return fmt.Sprintf("%d of %d healthy", app.Status.Counts.Healthy, app.Status.Counts.Desired)

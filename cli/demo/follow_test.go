@@ -18,7 +18,7 @@ func TestProgressHasAdviceOnlyIfLateOrFailed(t *testing.T) {
 		want    string
 	}{
 		{condition.ReasonProgressing, time.Second, "1 of 4 healthy"},
-		{condition.ReasonProgressing, 2 * late, advice},
+		{condition.ReasonProgressing, 2 * adviceDelay, advice},
 		{condition.ReasonApplyFailed, time.Second, advice},
 	} {
 		app := &corev1alpha1.Application{Status: corev1alpha1.ApplicationStatus{

@@ -56,7 +56,7 @@ type gitDemo struct {
 	commits int
 }
 
-// GitOpsSpokes are the clusters that RunGitOps needs.
+// GitOpsSpokes returns the clusters that RunGitOps needs.
 func GitOpsSpokes() []fleet.Spoke {
 	var spokes []fleet.Spoke
 	for _, stage := range stages {
@@ -85,7 +85,7 @@ func RunGitOps(ctx context.Context, f fleet.Fleet, steps *terminal.Steps) (err e
 
 	first, good := shopVersion{"nginx:1.27-alpine", "64Mi"}, shopVersion{"nginx:1.28-alpine", "64Mi"}
 	bad, fixed := shopVersion{good.image, "2Gi"}, shopVersion{good.image, "512Mi"}
-	for _, act := range []func() error{
+	for _, step := range []func() error{
 		func() error { return d.setUp(ctx, first) },
 		func() error { return d.follow(ctx, condition.ReasonReady) },
 		func() error { return d.expect(ctx, first, first, first) },
@@ -103,7 +103,7 @@ func RunGitOps(ctx context.Context, f fleet.Fleet, steps *terminal.Steps) (err e
 		},
 		func() error { return d.expect(ctx, fixed, fixed, fixed) },
 	} {
-		if err := act(); err != nil {
+		if err := step(); err != nil {
 			return err
 		}
 	}
@@ -173,15 +173,15 @@ func (d *gitDemo) deliver(ctx context.Context, subject string, version shopVersi
 // follow follows the order of the last commit, which must end with the reason.
 func (d *gitDemo) follow(ctx context.Context, reason string) error {
 	key := client.ObjectKey{Namespace: shop, Name: fmt.Sprintf("%s-%d", shop, d.commits)}
-	news, done := d.steps.Follow("ChangeOrder " + key.Name)
-	began := time.Now()
+	update, done := d.steps.Follow("ChangeOrder " + key.Name)
+	start := time.Now()
 	err := await(ctx, func(ctx context.Context) (string, error) {
 		order := &changev1alpha1.ChangeOrder{}
 		if err := d.hub.Client.Get(ctx, key, order); err != nil {
 			return "ChangeOrder " + key.Name + " does not exist", client.IgnoreNotFound(err)
 		}
-		if line := orderProgress(order, time.Since(began)); line != "" {
-			news(line)
+		if line := orderProgress(order, time.Since(start)); line != "" {
+			update(line)
 		}
 		switch {
 		case !order.Status.Phase.HasEnded():
@@ -197,7 +197,7 @@ func (d *gitDemo) follow(ctx context.Context, reason string) error {
 
 // orderProgress leaves out the details of an order that is on time.
 func orderProgress(order *changev1alpha1.ChangeOrder, elapsed time.Duration) string {
-	if order.Status.Phase.HasEnded() || elapsed > late {
+	if order.Status.Phase.HasEnded() || elapsed > adviceDelay {
 		return changes.Message(order)
 	}
 	line := ""
@@ -274,15 +274,15 @@ func (d *gitDemo) printWarnings(ctx context.Context) error {
 	return nil
 }
 
-// await polls until nothing is missing. After a timeout, the error says what still was.
+// await polls until missing returns "". A timeout error includes its last result.
 func await(ctx context.Context, missing func(context.Context) (string, error)) error {
 	last := ""
-	err := wait.PollUntilContextTimeout(ctx, 100*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
-		now, err := missing(ctx)
+	err := wait.PollUntilContextTimeout(ctx, 100*time.Millisecond, waitTimeout, true, func(ctx context.Context) (bool, error) {
+		current, err := missing(ctx)
 		if err == nil {
-			last = now
+			last = current
 		}
-		return now == "", err
+		return current == "", err
 	})
 	if wait.Interrupted(err) {
 		return fmt.Errorf("%s: %w", last, err)

@@ -27,10 +27,10 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// stages are those of examples/change, with the label by which its ChangeWorkflow selects them.
+// stages lists the stages of examples/change, with the labels that its ChangeWorkflow selects.
 var stages = []struct{ name, label string }{{"dev", "Development"}, {"staging", "Staging"}, {"prod", "Production"}}
 
-// changeDemo is one run of the demonstration of ChangeOrders.
+// changeDemo holds the state of the ChangeOrder demo.
 type changeDemo struct {
 	packagesDemo
 	changes changes.Hub
@@ -38,8 +38,8 @@ type changeDemo struct {
 	user    string
 }
 
-// RunChange brings a good change from dev over staging to prod, a bad one as far as staging, a fix after it, and takes that back. Of the fleet's
-// clusters, the first is dev and the last prod; the second is staging, and may be one of them.
+// RunChange promotes a good change from dev through staging to prod, stops a bad one in staging, ships a fix, and
+// reverts it. The stages use the fleet's clusters in order, and share the last one if there are too few.
 func RunChange(ctx context.Context, f fleet.Fleet, steps *terminal.Steps) error {
 	hubClient, err := live.Connect(f.Hub().Config)
 	if err != nil {
@@ -50,21 +50,21 @@ func RunChange(ctx context.Context, f fleet.Fleet, steps *terminal.Steps) error 
 	if d.user, err = hub.User(ctx); err != nil {
 		return err
 	}
-	for _, act := range []func(context.Context) error{d.prepare, d.goodChange, d.badChange, d.fix, d.rollback} {
-		if err := act(ctx); err != nil {
+	for _, step := range []func(context.Context) error{d.prepare, d.goodChange, d.badChange, d.fix, d.rollback} {
+		if err := step(ctx); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// clusterOf is where a stage is delivered to.
+// clusterOf returns the target cluster of a stage.
 func (d *changeDemo) clusterOf(stage int) fleet.Cluster {
 	spokes := d.fleet.Spokes()
 	return spokes[min(stage, len(spokes)-1)]
 }
 
-// prepare makes the Spaces: the base, and a clone of it for each stage.
+// prepare creates the Spaces: the base, and a clone of it for each stage.
 func (d *changeDemo) prepare(ctx context.Context) error {
 	d.steps.Printf("\nA shop has a base, and a variant of it for dev, staging and prod, each in a Space. A ChangeWorkflow says how changes move.\n")
 	file, err := examples.Change.Open("change/hub.yaml")
@@ -92,7 +92,7 @@ func (d *changeDemo) prepare(ctx context.Context) error {
 				Upstream: packagev1alpha1.UpstreamPackage{UpstreamRef: &packagev1alpha1.PackageRevisionRef{Name: "shop.shop.first"}},
 			}}
 			edit := func(content.Files) {}
-			if stage.name == "prod" { // which has its own number of replicas, whatever changes
+			if stage.name == "prod" { // prod keeps its own replica count across changes
 				edit = replace("replicas: 1", "replicas: 3")
 			}
 			if _, err := d.newRevision(ctx, "shop", "shop-"+stage.name, "first", clone, edit); err != nil {
@@ -107,7 +107,7 @@ func (d *changeDemo) prepare(ctx context.Context) error {
 	return nil
 }
 
-// addSpace makes a Space for a package of the same name. One with a stage is delivered to its cluster.
+// addSpace creates a Space for the package of the same name. Unless stage is negative, it targets that stage's cluster.
 func (d *changeDemo) addSpace(ctx context.Context, name, upstream string, stage int) error {
 	space := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: team, Name: name, Labels: map[string]string{"Component": "shop", "Stage": "Base"}}}
 	if name == "workflow" {
@@ -148,24 +148,24 @@ func (d *changeDemo) publishBase(ctx context.Context, from, workspace string, ed
 	return err
 }
 
-// order creates a ChangeOrder that may go to the end, and follows it until something holds.
-func (d *changeDemo) order(ctx context.Context, name string, edit func(*changev1alpha1.ChangeOrderSpec), holds func(*changev1alpha1.ChangeOrder) bool) error {
-	made := &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: team, Name: name}, Spec: changev1alpha1.ChangeOrderSpec{
+// order creates a ChangeOrder that is promoted to prod, and watches it until isDone returns true.
+func (d *changeDemo) order(ctx context.Context, name string, edit func(*changev1alpha1.ChangeOrderSpec), isDone func(*changev1alpha1.ChangeOrder) bool) error {
+	order := &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: team, Name: name}, Spec: changev1alpha1.ChangeOrderSpec{
 		Space: "shop", Workflow: changev1alpha1.WorkflowReference{Space: "workflow"}, Author: d.user, PromoteTo: "prod", PromotedBy: d.user,
 	}}
 	if edit != nil {
-		edit(&made.Spec)
+		edit(&order.Spec)
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
-	made, err := d.changes.Create(ctx, made)
+	order, err := d.changes.Create(ctx, order)
 	if err != nil {
 		return err
 	}
-	news, done := d.steps.Follow("ChangeOrder " + name)
-	last, err := d.changes.Await(ctx, made, func(now *changev1alpha1.ChangeOrder) bool {
-		news(cmp.Or(changes.Message(now), "new"))
-		return holds(now)
+	update, done := d.steps.Follow("ChangeOrder " + name)
+	last, err := d.changes.Await(ctx, order, func(current *changev1alpha1.ChangeOrder) bool {
+		update(cmp.Or(changes.Message(current), "new"))
+		return isDone(current)
 	})
 	done(err)
 	if err != nil {
@@ -190,7 +190,7 @@ func (d *changeDemo) goodChange(ctx context.Context) error {
 	return d.expect(ctx, "shop-prod", "nginx-unprivileged", "replicas: 3")
 }
 
-// expect looks at the newest published files of a Space.
+// expect checks that the released files of a Space contain parts.
 func (d *changeDemo) expect(ctx context.Context, name string, parts ...string) error {
 	space, err := d.changes.Space(ctx, name)
 	if err != nil {
@@ -209,7 +209,7 @@ func (d *changeDemo) expect(ctx context.Context, name string, parts ...string) e
 	return nil
 }
 
-// limitMemory allows containers in a namespace 1 GiB.
+// limitMemory limits the containers in a namespace to 1 GiB.
 func limitMemory(ctx context.Context, cluster fleet.Cluster, namespace string) error {
 	spokeClient, err := live.Connect(cluster.Config)
 	if err != nil {
@@ -233,8 +233,8 @@ func (d *changeDemo) badChange(ctx context.Context) error {
 	if err := d.publishBase(ctx, "new-image", "more-memory", replace("64Mi", "2Gi")); err != nil {
 		return err
 	}
-	err := d.order(ctx, "more-memory", nil, func(now *changev1alpha1.ChangeOrder) bool {
-		return now.Status.Next == "prod" && len(now.Status.Held) > 0 && now.Status.Held[0].Space == "shop-staging" && strings.Contains(changes.Message(now), "healthy")
+	err := d.order(ctx, "more-memory", nil, func(current *changev1alpha1.ChangeOrder) bool {
+		return current.Status.Next == "prod" && len(current.Status.Held) > 0 && current.Status.Held[0].Space == "shop-staging" && strings.Contains(changes.Message(current), "healthy")
 	})
 	if err != nil {
 		return err

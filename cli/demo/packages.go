@@ -26,7 +26,7 @@ import (
 
 const team = "team"
 
-// packagesDemo is one run of the demonstration of packages.
+// packagesDemo holds the state of the package demo.
 type packagesDemo struct {
 	steps *terminal.Steps
 	hub   packages.Hub
@@ -50,8 +50,8 @@ func RunPackages(ctx context.Context, f fleet.Fleet, steps *terminal.Steps) (err
 		return err
 	}
 	defer func() { err = errors.Join(err, d.git.Stop()) }()
-	for _, act := range []func(context.Context) error{d.prepare, d.publishBlueprint, d.cloneAndChange, d.upgrade, d.show} {
-		if err := act(ctx); err != nil {
+	for _, step := range []func(context.Context) error{d.prepare, d.publishBlueprint, d.cloneAndChange, d.upgrade, d.show} {
+		if err := step(ctx); err != nil {
 			return err
 		}
 	}
@@ -79,7 +79,7 @@ func (d *packagesDemo) prepare(ctx context.Context) error {
 	})
 }
 
-// newRevision makes a draft with one task, gives it other files if there are any, and publishes it.
+// newRevision creates a draft with one task, edits its files if change is set, and publishes it.
 func (d *packagesDemo) newRevision(ctx context.Context, repository, name, workspace string, first v1alpha1.Task, change func(content.Files)) (*v1alpha1.PackageRevision, error) {
 	draft, err := d.hub.Create(ctx, v1alpha1.PackageRevisionSpec{Repository: repository, PackageName: name, WorkspaceName: workspace, Tasks: []v1alpha1.Task{first}})
 	if err != nil {
@@ -107,12 +107,12 @@ func (d *packagesDemo) publishBlueprint(ctx context.Context) error {
 	})
 }
 
-// filesIn replaces the files by those in a folder of the examples.
+// filesIn returns an edit that replaces all files with an example folder.
 func filesIn(from embed.FS, folder string) func(content.Files) {
 	return func(files content.Files) {
 		clear(files)
 		entries, err := from.ReadDir(folder)
-		if err != nil { // it is part of the program
+		if err != nil { // the files are embedded
 			panic(err)
 		}
 		for _, entry := range entries {
@@ -174,7 +174,7 @@ func (d *packagesDemo) upgrade(ctx context.Context) error {
 	})
 }
 
-// show prints what is in git.
+// show prints the git log.
 func (d *packagesDemo) show(ctx context.Context) error {
 	log, err := d.git.Git(ctx, "blueprints", "log", "--format=%h %D: %s")
 	if err != nil {

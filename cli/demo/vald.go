@@ -27,7 +27,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// valdDemo is one run of the demonstration of examples/vald.
+// valdDemo holds the state of the Vald demo.
 type valdDemo struct {
 	steps     *terminal.Steps
 	fleet     fleet.Fleet
@@ -35,8 +35,7 @@ type valdDemo struct {
 	vor       *valdv1.ValdOperatorRelease
 }
 
-// RunVald brings the vector search of examples/vald to a fleet, changes it and takes it away. Its clusters have a stand-in for Vald's own
-// operator meanwhile.
+// RunVald deploys examples/vald to a fleet, changes it and deletes it. The clusters run a stand-in for Vald's operator.
 func RunVald(ctx context.Context, f fleet.Fleet, steps *terminal.Steps) error {
 	hubClient, err := live.Connect(f.Hub().Config)
 	if err != nil {
@@ -46,12 +45,12 @@ func RunVald(ctx context.Context, f fleet.Fleet, steps *terminal.Steps) error {
 	if err := yaml.UnmarshalStrict(examples.Vald, d.vor); err != nil {
 		return err
 	}
-	ctx, end := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(ctx)
 	operators, err := d.startOperators(ctx)
 	if err == nil {
-		err = d.acts(ctx)
+		err = d.run(ctx)
 	}
-	end()
+	cancel()
 	return errors.Join(err, operators.Wait())
 }
 
@@ -68,7 +67,7 @@ func (d *valdDemo) startOperators(ctx context.Context) (*errgroup.Group, error) 
 	return operators, nil
 }
 
-func (d *valdDemo) acts(ctx context.Context) error {
+func (d *valdDemo) run(ctx context.Context) error {
 	d.steps.Printf("\nApplying examples/vald to the hub: a search that runs hot on prod-eu, and stands by on dev-eu.\n")
 	if err := apply.Stream(ctx, d.fleet.Hub().Config, bytes.NewReader(examples.ValdNamespace)); err != nil {
 		return err
@@ -94,9 +93,9 @@ func (d *valdDemo) acts(ctx context.Context) error {
 	return d.remove(ctx)
 }
 
-// awaitCompleted waits until Vald runs as the spec says, and shows what runs then.
-func (d *valdDemo) awaitCompleted(ctx context.Context, what string) error {
-	err := d.follow(ctx, what, func(watch.EventType) bool {
+// awaitCompleted waits until the current generation is complete, and prints the workloads.
+func (d *valdDemo) awaitCompleted(ctx context.Context, title string) error {
+	err := d.follow(ctx, title, func(watch.EventType) bool {
 		done := meta.FindStatusCondition(d.vor.Status.Conditions, condition.Completed)
 		return done != nil && done.Status == metav1.ConditionTrue && done.ObservedGeneration == d.vor.Generation
 	})
@@ -113,26 +112,26 @@ func (d *valdDemo) remove(ctx context.Context) error {
 	return d.follow(ctx, "taking Vald down on both clusters", func(typ watch.EventType) bool { return typ == watch.Deleted })
 }
 
-// follow watches the ValdOperatorRelease until something holds of it, and tells what the hub says meanwhile.
-func (d *valdDemo) follow(ctx context.Context, what string, holds func(watch.EventType) bool) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// follow watches the ValdOperatorRelease and reports its phase until isDone returns true.
+func (d *valdDemo) follow(ctx context.Context, title string, isDone func(watch.EventType) bool) error {
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	events, err := d.hubClient.Watch(ctx, &valdv1.ValdOperatorReleaseList{}, client.InNamespace(d.vor.Namespace))
 	if err != nil {
 		return fmt.Errorf("watching ValdOperatorRelease search: %w", err)
 	}
 	defer events.Stop()
-	news, done := d.steps.Follow(what)
+	update, done := d.steps.Follow(title)
 	for event := range events.ResultChan() {
-		now, ok := event.Object.(*valdv1.ValdOperatorRelease)
+		current, ok := event.Object.(*valdv1.ValdOperatorRelease)
 		if !ok {
 			continue
 		}
-		now.DeepCopyInto(d.vor)
-		if phase := meta.FindStatusCondition(now.Status.Conditions, now.Status.Phase); phase != nil {
-			news(phase.Type + ": " + phase.Message)
+		current.DeepCopyInto(d.vor)
+		if phase := meta.FindStatusCondition(current.Status.Conditions, current.Status.Phase); phase != nil {
+			update(phase.Type + ": " + phase.Message)
 		}
-		if holds(event.Type) {
+		if isDone(event.Type) {
 			done(nil)
 			return nil
 		}
@@ -142,7 +141,7 @@ func (d *valdDemo) follow(ctx context.Context, what string, holds func(watch.Eve
 	return err
 }
 
-// show prints what runs on each cluster, by the clusters' own word.
+// show prints the ready replicas, read directly from each cluster.
 func (d *valdDemo) show(ctx context.Context) error {
 	var out bytes.Buffer
 	table := tabwriter.NewWriter(&out, 2, 0, 3, ' ', 0)

@@ -9,17 +9,19 @@ import (
 	"wheelwright.dev/wheelwright/cli/readings"
 )
 
-// trail is the way that each pair's reading went.
-type trail struct {
+// timeline records the feedback history of each component on each cluster.
+type timeline struct {
 	order []string
 	steps map[string][]string
 	last  map[string]string
 }
 
-func newTrail() *trail { return &trail{steps: map[string][]string{}, last: map[string]string{}} }
+func newTimeline() *timeline {
+	return &timeline{steps: map[string][]string{}, last: map[string]string{}}
+}
 
-// note adds a reading where it differs from the pair's last one.
-func (t *trail) note(row readings.Row, after time.Duration) {
+// record adds a row if it differs from the previous one for its component and cluster.
+func (t *timeline) record(row readings.Row, after time.Duration) {
 	key := row.Component + " on " + row.Cluster
 	text := row.State
 	if row.Reason != "" {
@@ -38,8 +40,8 @@ func (t *trail) note(row readings.Row, after time.Duration) {
 	t.steps[key] = append(t.steps[key], fmt.Sprintf("%4d ms  %s", after.Milliseconds(), text))
 }
 
-// String tells of the pairs that went anywhere.
-func (t *trail) String() string {
+// String lists the histories that have at least one transition.
+func (t *timeline) String() string {
 	var out strings.Builder
 	for _, key := range t.order {
 		if len(t.steps[key]) < 2 {
