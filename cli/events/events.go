@@ -1,4 +1,3 @@
-// Package events shows what happened to a Component and to everything that it owns, as Kubernetes' events tell it.
 package events
 
 import (
@@ -34,13 +33,13 @@ type Entry struct {
 	Message   string    `json:"message"`
 }
 
-// defaultNamespace is where Kubernetes keeps the events of objects that are in no namespace.
+// defaultNamespace holds the events of cluster-scoped objects.
 const defaultNamespace = metav1.NamespaceDefault
 
-// List reads the events of a tree, the oldest first: one list for each namespace that it reaches into. A namespace whose events may
-// not be read takes nothing away from the others; the error then names it, beside the events that could be read.
+// List returns the events of a tree, oldest first, with one request per namespace. If a namespace is unreadable, it
+// returns the other events along with the error.
 func List(ctx context.Context, reader client.Reader, tree *live.Node) ([]Entry, error) {
-	belongs := membersOf(tree)
+	treeMembers := membersOf(tree)
 	var entries []Entry
 	var failures []error
 	for _, namespace := range namespaces(tree) {
@@ -50,7 +49,7 @@ func List(ctx context.Context, reader client.Reader, tree *live.Node) ([]Entry, 
 			continue
 		}
 		for i := range found.Items {
-			if belongs.knows(found.Items[i].InvolvedObject) {
+			if treeMembers.contains(found.Items[i].InvolvedObject) {
 				entries = append(entries, entryOf(&found.Items[i]))
 			}
 		}
@@ -63,14 +62,14 @@ func sortEntries(entries []Entry) {
 	slices.SortStableFunc(entries, func(a, b Entry) int { return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.Name, b.Name)) })
 }
 
-// namespaces are those that hold events of the tree.
+// namespaces returns the namespaces that may hold events of the tree.
 func namespaces(tree *live.Node) []string {
 	found := map[string]bool{}
 	tree.Walk(func(node *live.Node) { found[cmp.Or(node.Namespace, defaultNamespace)] = true })
 	return slices.Sorted(maps.Keys(found))
 }
 
-// entryOf reads an event of either generation: those with a series have no count of their own.
+// entryOf converts an event of either API version. Events with a series store their count there.
 func entryOf(event *corev1.Event) Entry {
 	last := event.LastTimestamp.Time
 	count := event.Count
@@ -82,10 +81,10 @@ func entryOf(event *corev1.Event) Entry {
 			last = other
 		}
 	}
-	about := event.InvolvedObject
+	ref := event.InvolvedObject
 	return Entry{
 		Time: last, Count: max(count, 1), Type: terminal.Clean(event.Type),
-		Kind: terminal.Clean(about.Kind), Namespace: about.Namespace, Name: terminal.Clean(about.Name),
+		Kind: terminal.Clean(ref.Kind), Namespace: ref.Namespace, Name: terminal.Clean(ref.Name),
 		Reason: terminal.Clean(event.Reason), Message: terminal.Clean(event.Message),
 	}
 }
@@ -106,10 +105,10 @@ func (e Entry) row(now time.Time) []string {
 	}
 }
 
-// PrintLine writes one entry as a line by itself, for those that come one by one.
+// PrintLine writes the entry as a single line, for streaming.
 func (e Entry) PrintLine(out io.Writer) error {
-	about := object.Key{Kind: e.Kind, Namespace: e.Namespace, Name: e.Name}
-	line := fmt.Sprintf("%s  %dx  %-7s  %s  %s: %s", e.Time.Local().Format(time.TimeOnly), e.Count, e.Type, about, e.Reason, e.Message)
+	ref := object.Key{Kind: e.Kind, Namespace: e.Namespace, Name: e.Name}
+	line := fmt.Sprintf("%s  %dx  %-7s  %s  %s: %s", e.Time.Local().Format(time.TimeOnly), e.Count, e.Type, ref, e.Reason, e.Message)
 	_, err := fmt.Fprintln(out, terminal.Cut(line, terminal.Width(out)))
 	return err
 }

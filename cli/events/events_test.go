@@ -49,7 +49,7 @@ func newClient(t *testing.T, functions interceptor.Funcs, objects ...client.Obje
 	return fake.NewClientBuilder().WithScheme(scheme).WithInterceptorFuncs(functions).WithObjects(objects...).Build()
 }
 
-func TestEventsOfTheTreeAreListedOldestFirst(t *testing.T) {
+func TestListSortsOldestFirst(t *testing.T) {
 	series := event("shop", "series", "Pod", "p", 0)
 	series.LastTimestamp = metav1.Time{}
 	series.Series = &corev1.EventSeries{Count: 7, LastObservedTime: metav1.NewMicroTime(noon.Add(-time.Minute))}
@@ -74,12 +74,12 @@ func TestEventsOfTheTreeAreListedOldestFirst(t *testing.T) {
 	}
 }
 
-func TestANamespaceThatMayNotBeReadHidesNoOther(t *testing.T) {
+func TestListContinuesPastUnreadableNamespace(t *testing.T) {
 	refused := errors.New("no")
 	reader := newClient(t, interceptor.Funcs{
 		List: func(ctx context.Context, next client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
-			given := client.ListOptions{}
-			if given.ApplyOptions(options); given.Namespace == "edge" {
+			opts := client.ListOptions{}
+			if opts.ApplyOptions(options); opts.Namespace == "edge" {
 				return refused
 			}
 			return next.List(ctx, list, options...)
@@ -90,14 +90,14 @@ func TestANamespaceThatMayNotBeReadHidesNoOther(t *testing.T) {
 	}
 }
 
-// A server ends every watch sooner or later, well or because it has forgotten where the watch began.
-func TestFollowingGoesOnWhenAWatchEnds(t *testing.T) {
+// A watch eventually closes, either cleanly or because its resource version expired.
+func TestFollowRestartsWatch(t *testing.T) {
 	watches := make(chan *watch.FakeWatcher, 3)
 	watcher := newClient(t, interceptor.Funcs{
 		Watch: func(context.Context, client.WithWatch, client.ObjectList, ...client.ListOption) (watch.Interface, error) {
-			made := watch.NewFake()
-			watches <- made
-			return made, nil
+			w := watch.NewFake()
+			watches <- w
+			return w, nil
 		},
 	}, event("shop", "first", "Component", "c", time.Minute))
 	ctx, stop := context.WithCancel(t.Context())
@@ -115,12 +115,12 @@ func TestFollowingGoesOnWhenAWatchEnds(t *testing.T) {
 				t.Fatalf("got %v, want %s", entry, reason)
 			}
 		case err := <-ended:
-			t.Fatalf("it ended: %v", err)
+			t.Fatalf("Follow returned: %v", err)
 		}
 	}
 	expect("Done")
 	(<-watches).Error(&apierrors.NewResourceExpired("too old").ErrStatus)
-	second := <-watches // what was listed again is not shown again
+	second := <-watches // relisted events are not shown again
 	next := event("shop", "second", "Component", "c", 0)
 	next.Reason, next.ResourceVersion = "Next", "1000"
 	second.Add(next)

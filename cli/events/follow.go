@@ -17,29 +17,29 @@ import (
 	"wheelwright.dev/wheelwright/cli/live"
 )
 
-// betweenWatches is how long a watch that has ended is left alone, so that a server that ends all of them is not hammered.
-const betweenWatches = time.Second
+// rewatchDelay avoids hammering a server that closes every watch.
+const rewatchDelay = time.Second
 
-// Follow shows the events of a tree as they come, those that there are already first, until ctx ends. What the Component makes
-// meanwhile is followed too. Show is never called twice at once.
+// Follow streams the existing and new events of a tree until ctx is done, including those of objects created later. It
+// never calls show concurrently.
 func Follow(ctx context.Context, watcher client.WithWatch, tree *live.Node, show func(Entry) error) error {
 	group, ctx := errgroup.WithContext(ctx)
-	found := make(chan seen)
+	events := make(chan observedEvent)
 	for _, namespace := range namespaces(tree) {
-		group.Go(func() error { return (&follower{watcher: watcher, namespace: namespace, found: found}).run(ctx) })
+		group.Go(func() error { return (&follower{watcher: watcher, namespace: namespace, events: events}).run(ctx) })
 	}
 	group.Go(func() error {
-		belongs := &lookup{reader: watcher, members: membersOf(tree), asked: map[types.UID]bool{}}
+		resolver := &lookup{reader: watcher, members: membersOf(tree), visited: map[types.UID]bool{}}
 		for {
 			select {
 			case <-ctx.Done():
 				return ctx.Err()
-			case one := <-found:
-				// In a busy namespace, asking for each object that ever had an event would take long.
-				if known := belongs.members.knows(one.event.InvolvedObject); !known && (one.old || !belongs.knows(ctx, one.event.InvolvedObject)) {
+			case item := <-events:
+				// Skip lookups for preexisting events, which would be slow in a busy namespace.
+				if known := resolver.members.contains(item.event.InvolvedObject); !known && (item.old || !resolver.contains(ctx, item.event.InvolvedObject)) {
 					continue
 				}
-				if err := show(entryOf(&one.event)); err != nil {
+				if err := show(entryOf(&item.event)); err != nil {
 					return err
 				}
 			}
@@ -48,8 +48,8 @@ func Follow(ctx context.Context, watcher client.WithWatch, tree *live.Node, show
 	return group.Wait()
 }
 
-// seen is an event that was passed on. It is old when it was there before the tree was read.
-type seen struct {
+// observedEvent is an event from a follower. old is set if it came from the initial list.
+type observedEvent struct {
 	event corev1.Event
 	old   bool
 }
@@ -58,37 +58,37 @@ type seen struct {
 type follower struct {
 	watcher   client.WithWatch
 	namespace string
-	found     chan<- seen
-	// told are the versions of the events that were passed on.
-	told map[types.UID]string
+	events    chan<- observedEvent
+	// sent holds the last forwarded resource version of each event.
+	sent map[types.UID]string
 }
 
-// run lists and then watches, and begins anew when the server ends the watch, as it does every few minutes.
+// run lists and watches, and starts over when the server closes the watch, as it does every few minutes.
 func (f *follower) run(ctx context.Context) error {
 	for {
-		if err := f.once(ctx); err != nil {
+		if err := f.listAndWatch(ctx); err != nil {
 			return err
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(betweenWatches):
+		case <-time.After(rewatchDelay):
 		}
 	}
 }
 
-func (f *follower) once(ctx context.Context) error {
+func (f *follower) listAndWatch(ctx context.Context) error {
 	listed := &corev1.EventList{}
 	if err := f.watcher.List(ctx, listed, client.InNamespace(f.namespace)); err != nil {
 		return fmt.Errorf("reading the events of namespace %s: %w", f.namespace, err)
 	}
-	before := f.told
+	before := f.sent
 	old := before == nil
-	f.told = make(map[types.UID]string, len(listed.Items)) // events that are gone need not be remembered
+	f.sent = make(map[types.UID]string, len(listed.Items)) // drops deleted events
 	slices.SortStableFunc(listed.Items, func(a, b corev1.Event) int { return entryOf(&a).Time.Compare(entryOf(&b).Time) })
 	for _, event := range listed.Items {
-		f.told[event.UID] = before[event.UID]
-		if err := f.tell(ctx, event, old); err != nil {
+		f.sent[event.UID] = before[event.UID]
+		if err := f.send(ctx, event, old); err != nil {
 			return err
 		}
 	}
@@ -101,20 +101,20 @@ func (f *follower) once(ctx context.Context) error {
 	for change := range changes.ResultChan() {
 		event, ok := change.Object.(*corev1.Event)
 		if !ok {
-			return f.ended(change)
+			return f.watchError(change)
 		}
 		if change.Type == watch.Deleted {
 			continue
 		}
-		if err := f.tell(ctx, *event, false); err != nil {
+		if err := f.send(ctx, *event, false); err != nil {
 			return err
 		}
 	}
 	return ctx.Err()
 }
 
-// ended is nil where the watch was too old, and a list begins it anew.
-func (f *follower) ended(change watch.Event) error {
+// watchError converts an error event. It returns nil for an expired watch, which the next list recovers from.
+func (f *follower) watchError(change watch.Event) error {
 	err := apierrors.FromObject(change.Object)
 	if apierrors.IsResourceExpired(err) || apierrors.IsGone(err) {
 		return nil
@@ -122,16 +122,16 @@ func (f *follower) ended(change watch.Event) error {
 	return fmt.Errorf("watching the events of namespace %s: %w", f.namespace, err)
 }
 
-// tell passes an event on, once for each version.
-func (f *follower) tell(ctx context.Context, event corev1.Event, old bool) error {
-	if f.told[event.UID] == event.ResourceVersion {
+// send forwards each version of an event once.
+func (f *follower) send(ctx context.Context, event corev1.Event, old bool) error {
+	if f.sent[event.UID] == event.ResourceVersion {
 		return nil
 	}
-	f.told[event.UID] = event.ResourceVersion
+	f.sent[event.UID] = event.ResourceVersion
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
-	case f.found <- seen{event: event, old: old}:
+	case f.events <- observedEvent{event: event, old: old}:
 		return nil
 	}
 }

@@ -16,7 +16,7 @@ import (
 // members are the objects whose events are to be shown.
 type members struct {
 	uids map[types.UID]bool
-	// names are those of objects of which no UID is known: what is gone has events still.
+	// names holds the objects without a known UID. Deleted objects can still have events.
 	names map[object.Key]bool
 }
 
@@ -32,48 +32,49 @@ func membersOf(tree *live.Node) *members {
 	return m
 }
 
-func (m *members) knows(about corev1.ObjectReference) bool {
-	return m.uids[about.UID] || m.names[object.Key{Kind: about.Kind, Namespace: about.Namespace, Name: about.Name}]
+func (m *members) contains(ref corev1.ObjectReference) bool {
+	return m.uids[ref.UID] || m.names[object.Key{Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}]
 }
 
-// lookup finds out of objects that came later whether they belong to the tree.
+// lookup determines whether objects created later belong to the tree.
 type lookup struct {
 	reader client.Reader
 	*members
-	asked map[types.UID]bool
+	visited map[types.UID]bool
 }
 
-// maxOwners bounds the owners that are followed from an object up: pod, ReplicaSet, Deployment, and what operators put above.
+// maxOwners limits the length of an owner chain: pod, ReplicaSet, Deployment and custom resources.
 const maxOwners = 5
 
-// knows reads each object that it does not know once: its labels name the Component, or its owner belongs to the tree.
-func (l *lookup) knows(ctx context.Context, about corev1.ObjectReference) bool {
-	return l.members.knows(about) || l.owned(ctx, about, maxOwners)
+// contains reports whether an object belongs to the tree, by its labels or its owner. It reads each unknown object
+// once.
+func (l *lookup) contains(ctx context.Context, ref corev1.ObjectReference) bool {
+	return l.members.contains(ref) || l.owned(ctx, ref, maxOwners)
 }
 
-func (l *lookup) owned(ctx context.Context, about corev1.ObjectReference, left int) bool {
-	if l.uids[about.UID] {
+func (l *lookup) owned(ctx context.Context, ref corev1.ObjectReference, depth int) bool {
+	if l.uids[ref.UID] {
 		return true
 	}
-	if left == 0 || about.UID == "" || l.asked[about.UID] {
+	if depth == 0 || ref.UID == "" || l.visited[ref.UID] {
 		return false
 	}
-	l.asked[about.UID] = true
+	l.visited[ref.UID] = true
 	found := &metav1.PartialObjectMetadata{}
-	found.SetGroupVersionKind(about.GroupVersionKind())
-	key := client.ObjectKey{Namespace: about.Namespace, Name: about.Name}
-	if err := l.reader.Get(ctx, key, found); err != nil || found.UID != about.UID {
-		return false // it is gone, or may not be read, so that nothing says whose it is
+	found.SetGroupVersionKind(ref.GroupVersionKind())
+	key := client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}
+	if err := l.reader.Get(ctx, key, found); err != nil || found.UID != ref.UID {
+		return false // deleted or unreadable, so the owner is unknown
 	}
 	belongs := l.uids[types.UID(found.Labels[corev1alpha1.ComponentUIDLabel])]
 	if owner := metav1.GetControllerOf(found); owner != nil && !belongs {
-		above := corev1.ObjectReference{
-			APIVersion: owner.APIVersion, Kind: owner.Kind, Namespace: about.Namespace, Name: owner.Name, UID: owner.UID,
+		ownerRef := corev1.ObjectReference{
+			APIVersion: owner.APIVersion, Kind: owner.Kind, Namespace: ref.Namespace, Name: owner.Name, UID: owner.UID,
 		}
-		belongs = l.owned(ctx, above, left-1)
+		belongs = l.owned(ctx, ownerRef, depth-1)
 	}
 	if belongs {
-		l.uids[about.UID] = true
+		l.uids[ref.UID] = true
 	}
 	return belongs
 }
