@@ -1,4 +1,3 @@
-// Package kinds lists and watches what people write: Applications, ValdOperatorReleases, packages, Spaces and ChangeOrders on the hub, Components on its clusters.
 package kinds
 
 import (
@@ -27,64 +26,64 @@ type Kind struct {
 	// Aliases are other names of the kind on the command line.
 	Aliases []string
 
-	// install says where the kind is installed, for people who look elsewhere.
-	install string
-	// columns are those of the kind alone; wide ones are shown only on request.
+	// installHint is the advice for a cluster that does not serve the kind.
+	installHint string
+	// columns are specific to the kind. The wide ones are shown only on request.
 	columns, wide []string
 	state         func(*unstructured.Unstructured) (state, error)
 }
 
-// state is what the table shows of an object.
+// state holds the table cells of an object.
 type state struct {
 	cells, wide []string
-	// seen tells whether the status is about the newest spec.
-	seen  bool
-	ready metav1.Condition
+	// observed is set if the status reflects the current generation.
+	observed bool
+	ready    metav1.Condition
 }
 
-// The kinds that there are.
+// The supported kinds.
 var (
 	Application = Kind{
 		GroupVersionKind: corev1alpha1.GroupVersion.WithKind("Application"), Aliases: []string{"applications", "app", "wapp"},
-		install: "use the context of the hub", columns: []string{"HEALTHY"}, wide: []string{"CLUSTERS", "UPDATED"}, state: stateOf(applicationState),
+		installHint: "use the context of the hub", columns: []string{"HEALTHY"}, wide: []string{"CLUSTERS", "UPDATED"}, state: stateOf(applicationState),
 	}
 	ValdOperatorRelease = Kind{
 		GroupVersionKind: valdv1.GroupVersion.WithKind("ValdOperatorRelease"), Aliases: []string{"valdoperatorreleases", "vor"},
-		install: "use the context of the hub", columns: []string{"CLUSTERS"}, wide: []string{"PHASE"}, state: stateOf(valdState),
+		installHint: "use the context of the hub", columns: []string{"CLUSTERS"}, wide: []string{"PHASE"}, state: stateOf(valdState),
 	}
 	Component = Kind{
 		GroupVersionKind: corev1alpha1.GroupVersion.WithKind("Component"), Aliases: []string{"components", "comp"},
-		install: "install the agent there, or use the context of a cluster that has it", columns: []string{"TYPE"}, wide: []string{"REVISION"},
+		installHint: "install the agent there, or use the context of a cluster that has it", columns: []string{"TYPE"}, wide: []string{"REVISION"},
 		state: stateOf(componentState),
 	}
 	PackageRevision = Kind{
 		GroupVersionKind: packagev1alpha1.GroupVersion.WithKind("PackageRevision"), Aliases: []string{"packagerevisions", "pkgrev"},
-		install: "use the context of the hub", columns: []string{"REVISION", "LIFECYCLE"}, wide: []string{"REPOSITORY", "PACKAGE"},
+		installHint: "use the context of the hub", columns: []string{"REVISION", "LIFECYCLE"}, wide: []string{"REPOSITORY", "PACKAGE"},
 		state: stateOf(packageState),
 	}
 	Space = Kind{
 		GroupVersionKind: changev1alpha1.GroupVersion.WithKind("Space"), Aliases: []string{"spaces"},
-		install: "use the context of the hub", columns: []string{"UPSTREAM", "REVISION", "CLUSTERS"}, wide: []string{"SYNCED", "SUCCEEDED"}, state: stateOf(spaceState),
+		installHint: "use the context of the hub", columns: []string{"UPSTREAM", "REVISION", "CLUSTERS"}, wide: []string{"SYNCED", "SUCCEEDED"}, state: stateOf(spaceState),
 	}
 	ChangeOrder = Kind{
 		GroupVersionKind: changev1alpha1.GroupVersion.WithKind("ChangeOrder"), Aliases: []string{"changeorders", "chorder"},
-		install: "use the context of the hub", columns: []string{"SPACE", "REVISION", "PHASE", "NEXT"}, state: stateOf(orderState),
+		installHint: "use the context of the hub", columns: []string{"SPACE", "REVISION", "PHASE", "NEXT"}, state: stateOf(orderState),
 	}
 	All = []Kind{Application, ValdOperatorRelease, Component, PackageRevision, Space, ChangeOrder}
 )
 
-// Word is the kind's name on the command line.
+// Word returns the kind's name on the command line.
 func (k Kind) Word() string { return strings.ToLower(k.Kind) }
 
-// showWhole puts in what the API does not show of a Component.
-func (k Kind) showWhole(object *unstructured.Unstructured) error {
+// expandSpec fills in the signed parts of a Component's spec.
+func (k Kind) expandSpec(object *unstructured.Unstructured) error {
 	if k.Kind != Component.Kind {
 		return nil
 	}
 	return live.ShowWhole(object)
 }
 
-// stateOf lets a function of a type read an object of the API.
+// stateOf adapts a function on a typed object to unstructured input.
 func stateOf[T any](read func(*T) state) func(*unstructured.Unstructured) (state, error) {
 	return func(object *unstructured.Unstructured) (state, error) {
 		typed, err := decode[T](object)
@@ -110,7 +109,7 @@ func applicationState(app *corev1alpha1.Application) state {
 	}
 	return state{
 		cells: []string{fmt.Sprintf("%d/%d", counts.Healthy, counts.Desired)}, wide: []string{fmt.Sprint(counts.Clusters), updated},
-		seen: app.Status.ObservedGeneration >= app.Generation, ready: conditionOf(app.Status.Conditions, condition.Ready),
+		observed: app.Status.ObservedGeneration >= app.Generation, ready: conditionOf(app.Status.Conditions, condition.Ready),
 	}
 }
 
@@ -118,14 +117,14 @@ func valdState(vor *valdv1.ValdOperatorRelease) state {
 	clusters := vor.Status.Clusters
 	return state{
 		cells: []string{fmt.Sprintf("%d/%d", clusters.Ready, clusters.Desired)}, wide: []string{vor.Status.Phase},
-		seen: vor.Status.ObservedGeneration >= vor.Generation, ready: conditionOf(vor.Status.Conditions, vor.Status.Phase),
+		observed: vor.Status.ObservedGeneration >= vor.Generation, ready: conditionOf(vor.Status.Conditions, vor.Status.Phase),
 	}
 }
 
 func componentState(component *corev1alpha1.Component) state {
 	return state{
 		cells: []string{component.Spec.Type}, wide: []string{component.Spec.Revision},
-		seen: component.Status.ObservedGeneration >= component.Generation, ready: conditionOf(component.Status.Conditions, condition.Ready),
+		observed: component.Status.ObservedGeneration >= component.Generation, ready: conditionOf(component.Status.Conditions, condition.Ready),
 	}
 }
 
@@ -136,7 +135,7 @@ func packageState(revision *packagev1alpha1.PackageRevision) state {
 	}
 	return state{
 		cells: []string{number, string(revision.Status.Lifecycle)}, wide: []string{revision.Spec.Repository, revision.Spec.PackageName},
-		seen: revision.Status.ObservedGeneration >= revision.Generation, ready: conditionOf(revision.Status.Conditions, condition.Ready),
+		observed: revision.Status.ObservedGeneration >= revision.Generation, ready: conditionOf(revision.Status.Conditions, condition.Ready),
 	}
 }
 
@@ -149,13 +148,14 @@ func spaceState(space *changev1alpha1.Space) state {
 		clusters = "hub"
 	}
 	return state{
-		cells: []string{space.Spec.Upstream, number, clusters},
-		wide:  []string{string(conditionOf(space.Status.Conditions, condition.Synced).Status), string(conditionOf(space.Status.Conditions, condition.Succeeded).Status)},
-		seen:  space.Status.ObservedGeneration >= space.Generation, ready: spaceReadiness(space),
+		cells:    []string{space.Spec.Upstream, number, clusters},
+		wide:     []string{string(conditionOf(space.Status.Conditions, condition.Synced).Status), string(conditionOf(space.Status.Conditions, condition.Succeeded).Status)},
+		observed: space.Status.ObservedGeneration >= space.Generation, ready: spaceReadiness(space),
 	}
 }
 
-// spaceReadiness is Ready, unless the source or the stages have a problem. Ready says nothing of those while the release is healthy.
+// spaceReadiness returns Ready, combined with problems of the source or the stages. Ready omits these while the release
+// is healthy.
 func spaceReadiness(space *changev1alpha1.Space) metav1.Condition {
 	ready := conditionOf(space.Status.Conditions, condition.Ready)
 	for _, typ := range []string{condition.SourceReady, condition.VariantsReady} {
@@ -172,8 +172,8 @@ func spaceReadiness(space *changev1alpha1.Space) metav1.Condition {
 
 func orderState(order *changev1alpha1.ChangeOrder) state {
 	return state{
-		cells: []string{order.Spec.Space, fmt.Sprint(order.Status.RevisionNumber), string(order.Status.Phase), order.Status.Next},
-		seen:  order.Status.ObservedGeneration >= order.Generation || order.Status.Phase.HasEnded(), ready: conditionOf(order.Status.Conditions, condition.Ready),
+		cells:    []string{order.Spec.Space, fmt.Sprint(order.Status.RevisionNumber), string(order.Status.Phase), order.Status.Next},
+		observed: order.Status.ObservedGeneration >= order.Generation || order.Status.Phase.HasEnded(), ready: conditionOf(order.Status.Conditions, condition.Ready),
 	}
 }
 

@@ -13,17 +13,17 @@ var noon = time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 
 func objects(t *testing.T, documents ...string) []unstructured.Unstructured {
 	t.Helper()
-	made := make([]unstructured.Unstructured, len(documents))
+	items := make([]unstructured.Unstructured, len(documents))
 	for i, document := range documents {
-		if err := yaml.Unmarshal([]byte(document), &made[i].Object); err != nil {
+		if err := yaml.Unmarshal([]byte(document), &items[i].Object); err != nil {
 			t.Fatal(err)
 		}
-		made[i].SetNamespace("shop")
+		items[i].SetNamespace("shop")
 	}
-	return made
+	return items
 }
 
-func TestComponentsInATable(t *testing.T) {
+func TestComponentTable(t *testing.T) {
 	ready := `conditions: [{type: Ready, status: "True", reason: Ready, message: Everything is well.}]`
 	var out bytes.Buffer
 	table := Component.NewTable(&out)
@@ -49,7 +49,7 @@ shop        good      -            False     Deleted      -
 	}
 }
 
-func TestKindsOfTheHubInTables(t *testing.T) {
+func TestHubKindTables(t *testing.T) {
 	for _, tc := range []struct {
 		kind         Kind
 		object, want string

@@ -17,7 +17,8 @@ import (
 	"wheelwright.dev/wheelwright/cli/terminal"
 )
 
-// Read gives the objects of a namespace, of all where it is empty, or the one of that name, which must be there.
+// Read lists the objects in key.Namespace, or in all namespaces if it is empty. If key.Name is set, it returns only
+// that object, which must exist.
 func (k Kind) Read(ctx context.Context, cluster client.Reader, key client.ObjectKey) (*unstructured.UnstructuredList, error) {
 	found := k.list()
 	if err := cluster.List(ctx, found, options(key)); err != nil {
@@ -27,14 +28,14 @@ func (k Kind) Read(ctx context.Context, cluster client.Reader, key client.Object
 		return nil, fmt.Errorf("%s %s is not on this cluster: %s get %s -A%s lists those that are", k.Kind, key, terminal.Program, k.Word(), terminal.Context)
 	}
 	for i := range found.Items {
-		if err := k.showWhole(&found.Items[i]); err != nil {
+		if err := k.expandSpec(&found.Items[i]); err != nil {
 			return nil, err
 		}
 	}
 	return found, nil
 }
 
-// Get reads the object of a name. The error says what to do where it is not there.
+// Get reads one object. A not-found error includes advice.
 func (k Kind) Get(ctx context.Context, cluster client.Reader, key client.ObjectKey, into client.Object) error {
 	err := cluster.Get(ctx, key, into)
 	if apierrors.IsNotFound(err) {
@@ -50,12 +51,12 @@ func (k Kind) Get(ctx context.Context, cluster client.Reader, key client.ObjectK
 // Tell is called for each change of an object.
 type Tell func(watch.EventType, *unstructured.Unstructured) error
 
-// Watch tells of each change since a resource version, until ctx ends or tell fails.
-func (k Kind) Watch(ctx context.Context, cluster client.WithWatch, key client.ObjectKey, version string, tell Tell) error {
+// Watch calls notify for each change after a resource version, until ctx is done or notify fails.
+func (k Kind) Watch(ctx context.Context, cluster client.WithWatch, key client.ObjectKey, version string, notify Tell) error {
 	source := &cache.ListWatch{WatchFuncWithContext: func(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
-		chosen := options(key)
-		chosen.Raw = &o
-		return cluster.Watch(ctx, k.list(), chosen)
+		listOptions := options(key)
+		listOptions.Raw = &o
+		return cluster.Watch(ctx, k.list(), listOptions)
 	}}
 	changes, err := watchtools.NewRetryWatcherWithContext(ctx, version, source)
 	if err != nil {
@@ -67,36 +68,37 @@ func (k Kind) Watch(ctx context.Context, cluster client.WithWatch, key client.Ob
 		if !ok || change.Type == watch.Error {
 			return fmt.Errorf("watching kind %s: %w", k.Kind, apierrors.FromObject(change.Object))
 		}
-		if err := k.showWhole(object); err != nil {
+		if err := k.expandSpec(object); err != nil {
 			return err
 		}
-		if err := tell(change.Type, object); err != nil {
+		if err := notify(change.Type, object); err != nil {
 			return err
 		}
 	}
 	return ctx.Err()
 }
 
-// Follow tells of an object as it is, and of each change, until ctx ends or tell fails. One that is deleted is an error.
-func Follow[T any](ctx context.Context, kind Kind, cluster client.WithWatch, key client.ObjectKey, tell func(*T) error) error {
+// Follow calls notify with the current object and after each change, until ctx is done or notify fails. Deletion is an
+// error.
+func Follow[T any](ctx context.Context, kind Kind, cluster client.WithWatch, key client.ObjectKey, notify func(*T) error) error {
 	found, err := kind.Read(ctx, cluster, key)
 	if err != nil {
 		return err
 	}
-	look := func(event watch.EventType, object *unstructured.Unstructured) error {
+	handle := func(event watch.EventType, object *unstructured.Unstructured) error {
 		if event == watch.Deleted {
 			return fmt.Errorf("%s %s was deleted", kind.Kind, key.Name)
 		}
-		now, err := decode[T](object)
+		typed, err := decode[T](object)
 		if err != nil {
 			return err
 		}
-		return tell(now)
+		return notify(typed)
 	}
-	if err := look(watch.Modified, &found.Items[0]); err != nil {
+	if err := handle(watch.Modified, &found.Items[0]); err != nil {
 		return err
 	}
-	return kind.Watch(ctx, cluster, key, found.GetResourceVersion(), look)
+	return kind.Watch(ctx, cluster, key, found.GetResourceVersion(), handle)
 }
 
 func (k Kind) list() *unstructured.UnstructuredList {
@@ -105,7 +107,8 @@ func (k Kind) list() *unstructured.UnstructuredList {
 	return list
 }
 
-// options choose one object by a list too, whose version a watch can begin with: that of the object itself may be too old.
+// options selects even a single object with a list, because the object's own resource version may be too old to start a
+// watch from.
 func options(key client.ObjectKey) *client.ListOptions {
 	options := &client.ListOptions{Namespace: key.Namespace}
 	if key.Name != "" {
@@ -116,10 +119,10 @@ func options(key client.ObjectKey) *client.ListOptions {
 
 func (k Kind) explain(err error) error {
 	if IsMissing(err) {
-		return fmt.Errorf("this cluster has no %ss: %s (%w)", k.Kind, k.install, err)
+		return fmt.Errorf("this cluster has no %ss: %s (%w)", k.Kind, k.installHint, err)
 	}
 	return fmt.Errorf("reading the %ss: %w", k.Kind, err)
 }
 
-// IsMissing tells whether the cluster does not have the kind at all.
+// IsMissing reports whether err means that the cluster does not serve the kind.
 func IsMissing(err error) bool { return meta.IsNoMatchError(err) }

@@ -16,40 +16,40 @@ import (
 // Table shows objects of one kind, a line each.
 type Table struct {
 	kind Kind
-	// Namespaces adds the column of namespaces, and Wide those that are shown only on request.
+	// Namespaces adds the namespace column, and Wide the optional columns.
 	Namespaces, Wide bool
-	// NameKind heads the column of names with the kind, where tables of several kinds follow each other.
+	// NameKind uses the kind as the header of the name column, for output with several tables.
 	NameKind bool
 
 	columns *terminal.Columns
 }
 
-// NewTable makes a Table of objects of a kind.
+// NewTable returns a Table for the kind.
 func (k Kind) NewTable(out io.Writer) *Table {
 	return &Table{kind: k, columns: terminal.NewColumns(out)}
 }
 
-// Print writes objects, below the head where they are the first.
+// Print writes objects, preceded by the header on the first call.
 func (t *Table) Print(objects []unstructured.Unstructured, now time.Time) error {
-	rows := t.head()
+	rows := t.header()
 	for i := range objects {
-		is, err := t.kind.state(&objects[i])
+		objectState, err := t.kind.state(&objects[i])
 		if err != nil {
 			return err
 		}
-		rows = append(rows, t.line(&objects[i], is, now))
+		rows = append(rows, t.line(&objects[i], objectState, now))
 	}
 	return t.columns.Write(rows)
 }
 
 // PrintDeleted writes an object that is gone.
 func (t *Table) PrintDeleted(object *unstructured.Unstructured, now time.Time) error {
-	gone := state{cells: make([]string, len(t.kind.columns)), wide: make([]string, len(t.kind.wide)), seen: true}
+	gone := state{cells: make([]string, len(t.kind.columns)), wide: make([]string, len(t.kind.wide)), observed: true}
 	gone.ready = metav1.Condition{Status: metav1.ConditionFalse, Reason: "Deleted"}
-	return t.columns.Write(append(t.head(), t.line(object, gone, now)))
+	return t.columns.Write(append(t.header(), t.line(object, gone, now)))
 }
 
-func (t *Table) head() [][]string {
+func (t *Table) header() [][]string {
 	if t.columns.Begun() {
 		return nil
 	}
@@ -60,13 +60,13 @@ func (t *Table) head() [][]string {
 	return [][]string{t.row("NAMESPACE", name, append(slices.Clone(t.kind.columns), "READY", "REASON"), t.kind.wide, []string{"AGE", "MESSAGE"})}
 }
 
-func (t *Table) line(object *unstructured.Unstructured, is state, now time.Time) []string {
-	status, reason, message := is.standing()
+func (t *Table) line(object *unstructured.Unstructured, objectState state, now time.Time) []string {
+	status, reason, message := objectState.readiness()
 	last := []string{terminal.Age(object.GetCreationTimestamp().Time, now), message}
-	return t.row(object.GetNamespace(), object.GetName(), append(is.cells, status, reason), is.wide, last)
+	return t.row(object.GetNamespace(), object.GetName(), append(objectState.cells, status, reason), objectState.wide, last)
 }
 
-// row leaves out what is not asked for.
+// row assembles the enabled columns.
 func (t *Table) row(namespace, name string, cells, wide, last []string) []string {
 	row := append([]string{namespace, name}, cells...)
 	if !t.Namespaces {
@@ -82,10 +82,10 @@ func (t *Table) row(namespace, name string, cells, wide, last []string) []string
 	return row
 }
 
-// standing is Ready with its reason, and its message where it is not True. What was said of an older generation is not true of this one.
-func (s state) standing() (status, reason, message string) {
+// readiness returns the status and reason of Ready, and its message unless it is True. A stale status is Unknown.
+func (s state) readiness() (status, reason, message string) {
 	switch {
-	case !s.seen:
+	case !s.observed:
 		return string(metav1.ConditionUnknown), "NotSeenYet", "the newest spec has not been processed yet"
 	case s.ready.Status == "":
 		return string(metav1.ConditionUnknown), "NotSeenYet", ""
