@@ -17,34 +17,33 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Reach makes a client for a cluster of the fleet, and names the context of the kubeconfig for it, if it has one.
+// Reach returns a client for a cluster of the fleet, and its kubeconfig context, if any.
 type Reach func(cluster string) (spokeClient client.Reader, context string, err error)
 
-// clustersAtOnce bounds how many clusters are read at once.
-const clustersAtOnce = 10
+const maxConcurrentClusters = 10
 
-// ApplicationTree reads the Components of an Application on some clusters, and all below them. What cannot be read is said in the tree; the
-// error is that of ctx.
+// ApplicationTree reads the trees of an Application's Components on the given clusters. Read errors are recorded in the
+// tree; only an error of ctx is returned.
 func ApplicationTree(ctx context.Context, app *corev1alpha1.Application, clusters []string, reach Reach) (*Node, error) {
 	root := &Node{
 		APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Application", Namespace: app.Namespace, Name: app.Name, UID: app.UID,
 		Created: app.CreationTimestamp.Time, Below: make([]*Node, len(clusters)),
 	}
-	root.takeApplication(app)
+	root.setFromApplication(app)
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(clustersAtOnce)
+	group.SetLimit(maxConcurrentClusters)
 	for i, cluster := range clusters {
 		group.Go(func() error {
-			root.Below[i] = onCluster(ctx, app, cluster, reach)
+			root.Below[i] = clusterNode(ctx, app, cluster, reach)
 			return ctx.Err()
 		})
 	}
 	return root, group.Wait()
 }
 
-func onCluster(ctx context.Context, app *corev1alpha1.Application, cluster string, reach Reach) *Node {
+func clusterNode(ctx context.Context, app *corev1alpha1.Application, cluster string, reach Reach) *Node {
 	node := &Node{APIVersion: clusterv1.GroupVersion.String(), Kind: "ManagedCluster", Name: cluster, Health: Current}
-	refuse := func(err error) *Node {
+	unreadable := func(err error) *Node {
 		node.Health, node.Message, node.Below = Unreadable, err.Error(), reportedOn(app, cluster)
 		if len(node.Below) > 0 {
 			node.Unread = []string{"as reported to the hub: their objects are known only on the cluster"}
@@ -53,25 +52,25 @@ func onCluster(ctx context.Context, app *corev1alpha1.Application, cluster strin
 	}
 	spokeClient, _, err := reach(cluster)
 	if err != nil {
-		return refuse(err)
+		return unreadable(err)
 	}
 	components := &corev1alpha1.ComponentList{}
 	if err := spokeClient.List(ctx, components, client.InNamespace(app.Namespace), client.MatchingLabels{corev1alpha1.ApplicationLabel: app.Name}); err != nil {
-		return refuse(Explain("the Components", err))
+		return unreadable(Explain("the Components", err))
 	}
 	for i := range components.Items {
 		tree, err := Tree(ctx, spokeClient, &components.Items[i])
 		if err != nil {
-			return refuse(err)
+			return unreadable(err)
 		}
 		node.Below = append(node.Below, tree)
 		if severities[tree.Health] > severities[node.Health] {
 			node.Health = tree.Health
 		}
 	}
-	for _, reading := range app.Status.UnhealthyComponents { // such as a component that has not reached the cluster
-		if reading.Cluster == cluster && node.Health == Current {
-			node.Health, node.Reason, node.Message = healthByReason(reading.Reason), terminal.Clean(reading.Reason), terminal.Clean(reading.Message)
+	for _, feedback := range app.Status.UnhealthyComponents { // such as a component that has not reached the cluster
+		if feedback.Cluster == cluster && node.Health == Current {
+			node.Health, node.Reason, node.Message = healthByReason(feedback.Reason), terminal.Clean(feedback.Reason), terminal.Clean(feedback.Message)
 		}
 	}
 	return node
@@ -79,15 +78,15 @@ func onCluster(ctx context.Context, app *corev1alpha1.Application, cluster strin
 
 // reportedOn returns the Components of a cluster that cannot be read, as the Application's status has them.
 func reportedOn(app *corev1alpha1.Application, cluster string) (nodes []*Node) {
-	all, _ := pairs.FromStatus(app) // without a summary, it has those that are not healthy
+	all, _ := pairs.FromStatus(app) // without a summary, only the unhealthy ones
 	for _, pair := range all {
 		if pair.Cluster != cluster {
 			continue
 		}
 		node := &Node{APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Component", Namespace: app.Namespace, Name: pair.FullName, Health: InProgress}
-		switch reading := pair.Reading; {
-		case reading != nil:
-			node.Health, node.Reason, node.Message = healthByReason(reading.Reason), terminal.Clean(reading.Reason), terminal.Clean(cmp.Or(reading.Cause, reading.Message))
+		switch feedback := pair.Reading; {
+		case feedback != nil:
+			node.Health, node.Reason, node.Message = healthByReason(feedback.Reason), terminal.Clean(feedback.Reason), terminal.Clean(cmp.Or(feedback.Cause, feedback.Message))
 		case pair.Deleting:
 			node.Health = Terminating
 		case pair.Healthy:
@@ -98,8 +97,8 @@ func reportedOn(app *corev1alpha1.Application, cluster string) (nodes []*Node) {
 	return nodes
 }
 
-// takeApplication uses the hub's status, which also covers the clusters that are not shown or cannot be read.
-func (n *Node) takeApplication(app *corev1alpha1.Application) {
+// setFromApplication uses the hub's status, which also covers the clusters that are not shown or cannot be read.
+func (n *Node) setFromApplication(app *corev1alpha1.Application) {
 	ready := meta.FindStatusCondition(app.Status.Conditions, condition.Ready)
 	switch {
 	case app.DeletionTimestamp != nil:
@@ -116,7 +115,7 @@ func (n *Node) takeApplication(app *corev1alpha1.Application) {
 	}
 }
 
-// healthByReason tells the hub's reasons that need a user from those that may only need time.
+// healthByReason returns Failed for reasons that need user action, and otherwise InProgress.
 func healthByReason(reason string) Health {
 	if class.Of(reason).NeedsAttention() {
 		return Failed

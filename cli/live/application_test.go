@@ -11,7 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestTheRootHasTheHealthOfTheApplication(t *testing.T) {
+func TestApplicationTreeRootHealth(t *testing.T) {
 	unreachable := func(string) (client.Reader, string, error) { return nil, "", errors.New("no context") }
 	for _, c := range []struct {
 		observed, accepted int64

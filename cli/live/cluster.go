@@ -25,14 +25,14 @@ import (
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 )
 
-// Requests that one command may send in a second, and at once, as kubectl has it: the default of client-go is for controllers
-// that have time.
+// The client rate limits match kubectl. client-go's defaults are too low for interactive use.
 const (
 	requestsPerSecond = 50
-	requestsAtOnce    = 300
+	requestBurst      = 300
 )
 
-// Connect makes a client for all kinds that people look at, on the hub and on clusters. A config that limits requests keeps its own limits.
+// Connect returns a client for the hub or a spoke, with all kinds that the command line uses. It keeps rate limits that
+// config already sets.
 func Connect(config *rest.Config) (client.WithWatch, error) {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{
@@ -46,12 +46,12 @@ func Connect(config *rest.Config) (client.WithWatch, error) {
 	}
 	if config.QPS == 0 {
 		config = rest.CopyConfig(config)
-		config.QPS, config.Burst = requestsPerSecond, requestsAtOnce
+		config.QPS, config.Burst = requestsPerSecond, requestBurst
 	}
 	return client.NewWithWatch(config, client.Options{Scheme: scheme})
 }
 
-// Get reads a Component. The error says what to do where it is not there.
+// Get reads a Component. A not-found error includes advice.
 func Get(ctx context.Context, reader client.Reader, key client.ObjectKey) (*corev1alpha1.Component, error) {
 	component := &corev1alpha1.Component{}
 	if err := reader.Get(ctx, key, component); err != nil {
@@ -61,29 +61,29 @@ func Get(ctx context.Context, reader client.Reader, key client.ObjectKey) (*core
 	return component, nil
 }
 
-// AbsentError says that a Component is not on a cluster that was asked for it.
+// AbsentError indicates that a Component does not exist on the cluster.
 type AbsentError struct{ message string }
 
 func (e *AbsentError) Error() string { return e.message }
 
-// Explain says of an error in reading Components what to do about it.
-func Explain(what string, err error) error {
+// Explain adds advice to an error from reading Components.
+func Explain(subject string, err error) error {
 	switch {
 	case meta.IsNoMatchError(err):
 		return errors.New("this cluster does not serve Components: install the agent there, or name a cluster that has it with --context")
 	case apierrors.IsNotFound(err):
-		return &AbsentError{fmt.Sprintf("%s is not on this cluster: run %s get component -A%s to see which are", what, terminal.Program, terminal.Context)}
+		return &AbsentError{fmt.Sprintf("%s is not on this cluster: run %s get component -A%s to see which are", subject, terminal.Program, terminal.Context)}
 	}
-	return fmt.Errorf("reading %s: %w", what, err)
+	return fmt.Errorf("reading %s: %w", subject, err)
 }
 
-// refusal says in a few words why something could not be read.
-func refusal(what string, err error) string {
+// readFailure returns a short description of a read error.
+func readFailure(subject string, err error) string {
 	switch {
 	case apierrors.IsForbidden(err):
-		return "you may not read " + what
+		return "you may not read " + subject
 	case meta.IsNoMatchError(err):
-		return what + " are not served by this cluster"
+		return subject + " are not served by this cluster"
 	}
-	return fmt.Sprintf("reading %s: %v", what, err)
+	return fmt.Sprintf("reading %s: %v", subject, err)
 }

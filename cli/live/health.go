@@ -19,9 +19,9 @@ import (
 	"wheelwright.dev/wheelwright/shared/podstatus"
 )
 
-// take fills a node from the object that it is about.
-func (n *Node) take(object *unstructured.Unstructured) {
-	n.takeMetadata(object)
+// setFromObject fills the node from a live object.
+func (n *Node) setFromObject(object *unstructured.Unstructured) {
+	n.setMetadata(object)
 	n.Output = terminal.Clean(object.GetLabels()[corev1alpha1.OutputLabel])
 	kind := object.GroupVersionKind()
 	switch {
@@ -31,24 +31,24 @@ func (n *Node) take(object *unstructured.Unstructured) {
 			n.Health, n.Message = Unreadable, terminal.Clean(err.Error())
 			return
 		}
-		n.takeComponent(component)
+		n.setFromComponent(component)
 	case kind.Group == "" && kind.Kind == "Pod":
 		pod := &corev1.Pod{}
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, pod); err != nil {
 			n.Health, n.Message = Unreadable, terminal.Clean(err.Error())
 			return
 		}
-		n.takePod(pod)
-		if n.Health != Terminating && n.Health != healths[n.rules.Assess(object).State] { // by a rule, the annotation or scheduling gates
-			n.judge(object)
+		n.setFromPod(pod)
+		if n.Health != Terminating && n.Health != healthByState[n.rules.Assess(object).State] { // by a rule, the annotation or scheduling gates
+			n.assess(object)
 		}
 	default:
-		n.judge(object)
+		n.assess(object)
 	}
 }
 
-// takeMetadata fills what all kinds have.
-func (n *Node) takeMetadata(object metav1.Object) {
+// setMetadata fills the fields common to all kinds.
+func (n *Node) setMetadata(object metav1.Object) {
 	n.UID = object.GetUID()
 	n.Created = object.GetCreationTimestamp().Time
 	if object.GetDeletionTimestamp() != nil {
@@ -56,13 +56,13 @@ func (n *Node) takeMetadata(object metav1.Object) {
 	}
 }
 
-// healths are the names that the tree has for the states of the assessment.
-var healths = map[assessment.State]Health{assessment.Healthy: Current, assessment.Progressing: InProgress, assessment.Failed: Failed}
+// healthByState maps assessment states to Health values.
+var healthByState = map[assessment.State]Health{assessment.Healthy: Current, assessment.Progressing: InProgress, assessment.Failed: Failed}
 
-// judge assesses an object as the agent does.
-func (n *Node) judge(object *unstructured.Unstructured) {
+// assess applies the same health checks as the agent.
+func (n *Node) assess(object *unstructured.Unstructured) {
 	result := n.rules.Assess(object)
-	n.Health, n.Reason, n.Message = healths[result.State], "", ""
+	n.Health, n.Reason, n.Message = healthByState[result.State], "", ""
 	if object.GetDeletionTimestamp() != nil {
 		n.Health = Terminating
 	}
@@ -71,9 +71,9 @@ func (n *Node) judge(object *unstructured.Unstructured) {
 	}
 }
 
-// takeComponent judges a Component by its own word, where it speaks of what is wanted now.
-func (n *Node) takeComponent(component *corev1alpha1.Component) {
-	n.takeMetadata(component)
+// setFromComponent derives health from the Component's status, unless that is stale.
+func (n *Node) setFromComponent(component *corev1alpha1.Component) {
+	n.setMetadata(component)
 	component.Spec = WholeSpec(component.Spec)
 	n.Component = component
 	ready := meta.FindStatusCondition(component.Status.Conditions, condition.Ready)
@@ -95,9 +95,9 @@ func (n *Node) takeComponent(component *corev1alpha1.Component) {
 	}
 }
 
-// takePod says of a pod what people look for first.
-func (n *Node) takePod(pod *corev1.Pod) {
-	n.takeMetadata(pod)
+// setFromPod derives health, reason and message from the pod's status.
+func (n *Node) setFromPod(pod *corev1.Pod) {
+	n.setMetadata(pod)
 	health, reason, message := podstatus.Of(pod)
 	n.Health, n.Reason, n.Message = Health(health), terminal.Clean(cmp.Or(reason, string(pod.Status.Phase))), terminal.Clean(message)
 }

@@ -22,31 +22,31 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// place is what one list is about.
-type place struct {
+// listKey identifies one list request.
+type listKey struct {
 	kind      schema.GroupVersionKind
 	namespace string
 }
 
-// listing is one list, and the objects that it is to show.
+// listing is one list request and the nodes that it fills.
 type listing struct {
-	place
-	// nodes by the Component that owns them, and name.
+	listKey
+	// nodes is keyed by owner UID and name.
 	nodes  map[[2]string]*Node
 	owners []string
 }
 
-type listings map[place]*listing
+type listings map[listKey]*listing
 
 func (l listings) add(kind schema.GroupVersionKind, owner, node *Node) {
-	where := place{kind: kind, namespace: node.Namespace}
-	if l[where] == nil {
-		l[where] = &listing{place: where, nodes: map[[2]string]*Node{}}
+	key := listKey{kind: kind, namespace: node.Namespace}
+	if l[key] == nil {
+		l[key] = &listing{listKey: key, nodes: map[[2]string]*Node{}}
 	}
 	uid := string(owner.UID)
-	l[where].nodes[[2]string{uid, node.Name}] = node
-	if !slices.Contains(l[where].owners, uid) {
-		l[where].owners = append(l[where].owners, uid)
+	l[key].nodes[[2]string{uid, node.Name}] = node
+	if !slices.Contains(l[key].owners, uid) {
+		l[key].owners = append(l[key].owners, uid)
 	}
 }
 
@@ -56,16 +56,16 @@ func (l listings) sorted() []*listing {
 	})
 }
 
-// what names the objects of the listing.
-func (l *listing) what() string {
+// describe names the listed objects for messages.
+func (l *listing) describe() string {
 	if l.namespace == "" {
 		return fmt.Sprintf("objects of kind %s", l.kind.GroupKind())
 	}
 	return fmt.Sprintf("objects of kind %s in namespace %s", l.kind.GroupKind(), l.namespace)
 }
 
-// fill reads the objects of a listing. Those that it does not show are looked up, as far as they are few.
-func (r *reading) fill(ctx context.Context, wanted *listing) error {
+// fill reads the objects of a listing. Up to maxLookups missing ones are then read by name.
+func (r *treeReader) fill(ctx context.Context, wanted *listing) error {
 	found, err := list(ctx, r.reader, wanted)
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -73,28 +73,28 @@ func (r *reading) fill(ctx context.Context, wanted *listing) error {
 	for i := range found {
 		owner := found[i].GetLabels()[corev1alpha1.ComponentUIDLabel]
 		if node := wanted.nodes[[2]string{owner, found[i].GetName()}]; node != nil {
-			node.take(&found[i])
+			node.setFromObject(&found[i])
 		}
 	}
 	for _, node := range wanted.nodes {
 		switch {
 		case node.Health != "":
 		case err != nil:
-			node.Health, node.Message = Unreadable, refusal(wanted.what(), err)
+			node.Health, node.Message = Unreadable, readFailure(wanted.describe(), err)
 		default:
-			r.look(ctx, wanted.kind, node)
+			r.lookUp(ctx, wanted.kind, node)
 		}
 	}
 	return ctx.Err()
 }
 
-// look tells an object that is gone from one that is somebody else's.
-func (r *reading) look(ctx context.Context, kind schema.GroupVersionKind, node *Node) {
+// lookUp reads an unlisted object by name, to distinguish a deleted object from one with another owner.
+func (r *treeReader) lookUp(ctx context.Context, kind schema.GroupVersionKind, node *Node) {
 	node.Health = Missing
-	if r.looks == maxLooks {
+	if r.lookups == maxLookups {
 		return
 	}
-	r.looks++
+	r.lookups++
 	found := &metav1.PartialObjectMetadata{}
 	found.SetGroupVersionKind(kind)
 	err := r.reader.Get(ctx, client.ObjectKey{Namespace: node.Namespace, Name: node.Name}, found)
@@ -107,45 +107,45 @@ func (r *reading) look(ctx context.Context, kind schema.GroupVersionKind, node *
 		node.Health, node.Message = Ended, "it was applied, and has been deleted since"
 	case apierrors.IsNotFound(err):
 	case err != nil:
-		node.Message = "its labels may have been removed: " + refusal("the object by its name", err)
+		node.Message = "its labels may have been removed: " + readFailure("the object by its name", err)
 	case slices.ContainsFunc(object.Sharers(found.Annotations), func(sharer object.Owner) bool { return sharer.UID == node.owner }):
-		r.takeShared(ctx, found, node)
+		r.readShared(ctx, found, node)
 	default:
 		node.Health, node.Message = Foreign, "it is there, but its labels do not say that it is this Component's"
 	}
 }
 
-// takeShared reads an object that the Component shares with the one that owns it.
-func (r *reading) takeShared(ctx context.Context, found *metav1.PartialObjectMetadata, node *Node) {
+// readShared reads an object that the Component shares with its owner.
+func (r *treeReader) readShared(ctx context.Context, found *metav1.PartialObjectMetadata, node *Node) {
 	live := &unstructured.Unstructured{}
 	live.SetGroupVersionKind(found.GroupVersionKind())
 	if err := r.reader.Get(ctx, client.ObjectKeyFromObject(found), live); err != nil {
-		node.Health, node.Message = Unreadable, refusal("the object by its name", err)
+		node.Health, node.Message = Unreadable, readFailure("the object by its name", err)
 		return
 	}
-	node.take(live)
+	node.setFromObject(live)
 	if owner, ok := object.OwnerOf(live.GetLabels()); ok && node.Message == "" {
 		node.Message = fmt.Sprintf("shared with Component %s/%s, which applies it", terminal.Clean(owner.Namespace), terminal.Clean(owner.Name))
 	}
 }
 
-// list reads the objects that belong to the listing's Components. Of ConfigMaps and Secrets it reads no data: that may be
-// large, and is nobody's business here.
+// list reads the objects of the listing's Components. It reads only the metadata of ConfigMaps and Secrets, whose data
+// may be large or sensitive.
 func list(ctx context.Context, reader client.Reader, wanted *listing) ([]unstructured.Unstructured, error) {
-	ofOwners, err := labels.NewRequirement(corev1alpha1.ComponentUIDLabel, selection.In, wanted.owners)
+	byOwner, err := labels.NewRequirement(corev1alpha1.ComponentUIDLabel, selection.In, wanted.owners)
 	if err != nil {
 		return nil, err
 	}
-	options := &client.ListOptions{Namespace: wanted.namespace, LabelSelector: labels.NewSelector().Add(*ofOwners)}
-	ofList := wanted.kind.GroupVersion().WithKind(wanted.kind.Kind + "List")
+	options := &client.ListOptions{Namespace: wanted.namespace, LabelSelector: labels.NewSelector().Add(*byOwner)}
+	listKind := wanted.kind.GroupVersion().WithKind(wanted.kind.Kind + "List")
 	if wanted.kind.Group != "" || wanted.kind.Kind != "ConfigMap" && wanted.kind.Kind != "Secret" {
 		found := &unstructured.UnstructuredList{}
-		found.SetGroupVersionKind(ofList)
+		found.SetGroupVersionKind(listKind)
 		err := reader.List(ctx, found, options)
 		return found.Items, err
 	}
 	found := &metav1.PartialObjectMetadataList{}
-	found.SetGroupVersionKind(ofList)
+	found.SetGroupVersionKind(listKind)
 	if err := reader.List(ctx, found, options); err != nil {
 		return nil, err
 	}

@@ -1,5 +1,3 @@
-// Package live reads what is on a cluster of a Component: what it owns, what lies below that, and how each object stands. It
-// only reads, with the rights of whoever asks; what they may not read is shown as that.
 package live
 
 import (
@@ -15,22 +13,22 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Health is how an object stands.
+// Health is the state of an object.
 type Health string
 
-// Healths. The first four are those that kstatus has for all kinds.
+// Health values. The first four match kstatus.
 const (
 	Current     Health = "Current"
 	InProgress  Health = "InProgress"
 	Failed      Health = "Failed"
 	Terminating Health = "Terminating"
-	// Missing: the Component's tracker names the object, and it is not on the cluster.
+	// Missing means that a tracked object does not exist.
 	Missing Health = "Missing"
-	// Foreign: an object of that name is there, and its labels do not name the Component.
+	// Foreign means that the object exists, but its labels do not name the Component.
 	Foreign Health = "Foreign"
-	// Ended: the object was to be applied once, or is a Job that completed, and is gone since. Nobody puts it back.
+	// Ended means that an apply-once object or a completed Job was deleted, and will not be recreated.
 	Ended Health = "Ended"
-	// Unreadable: the object cannot be read; the message says why.
+	// Unreadable means that the object cannot be read. The message has the cause.
 	Unreadable Health = "Unreadable"
 )
 
@@ -42,35 +40,36 @@ type Node struct {
 	Name       string `json:"name"`
 	// Output is the name of the output that rendered the object.
 	Output string `json:"output,omitempty"`
-	// Step is the workflow step that made the object.
+	// Step is the workflow step that created the object.
 	Step string `json:"step,omitempty"`
 	// Release is the Helm release that the object belongs to.
 	Release string `json:"release,omitempty"`
 	Health  Health `json:"health"`
-	// Reason is one word for what is wrong, as CrashLoopBackOff.
+	// Reason is a one-word cause, such as CrashLoopBackOff.
 	Reason  string    `json:"reason,omitempty"`
 	Message string    `json:"message,omitempty"`
 	Created time.Time `json:"created,omitzero"`
-	// Held are the finalizers that a deleted object waits for, but for the agent's own.
+	// Held lists the finalizers of a terminating object, except the agent's.
 	Held []string `json:"held,omitempty"`
-	// Unread says what below the object could not be read.
+	// Unread describes descendants that could not be read.
 	Unread []string `json:"unread,omitempty"`
 	Below  []*Node  `json:"below,omitempty"`
 
-	// Component is set where the object is one.
+	// Component is set if the object is a Component.
 	Component *corev1alpha1.Component `json:"-"`
-	// owner is the Component whose tracker names the object, and once is set where that says that it was applied once and for all.
+	// owner is the UID of the Component that tracks the object. once is set if it is an apply-once object that was
+	// applied.
 	owner types.UID
 	once  bool
-	// rules are those of the Component that delivers the object, or nil.
+	// rules are the health rules of the owning Component, or nil.
 	rules *assessment.Rules
-	// result is the recorded result of a Job, which stands once the Job is gone.
+	// result is the recorded result of a Job, used once the Job is gone.
 	result corev1alpha1.JobResult
-	// UID is empty where the object was not read.
+	// UID is empty if the object was not read.
 	UID types.UID `json:"-"`
 }
 
-// Title names the object as people do: Deployment shop/web.
+// Title returns the display name, such as "Deployment shop/web".
 func (n *Node) Title() string { return n.key().String() }
 
 func (n *Node) key() object.Key {
@@ -81,47 +80,47 @@ func (n *Node) key() object.Key {
 	bare.SetName(n.Name)
 	key := object.KeyOf(bare)
 	if key.Group == corev1alpha1.GroupVersion.Group || key.Group == changev1alpha1.GroupVersion.Group || key.Group == clusterv1.GroupName {
-		key.Group = "" // people who ask for Components, or for clusters, know whose they are
+		key.Group = "" // omit well-known groups
 	}
 	return key
 }
 
-// Present tells whether the object is on the cluster, as far as that is known.
+// Present reports whether the object is known to exist.
 func (n *Node) Present() bool { return n.UID != "" }
 
-// Walk calls visit for the object and all below it, from the top.
+// Walk calls visit for the node and its descendants, in preorder.
 func (n *Node) Walk(visit func(*Node)) {
 	visit(n)
-	for _, below := range n.Below {
-		below.Walk(visit)
+	for _, child := range n.Below {
+		child.Walk(visit)
 	}
 }
 
-// Healthy tells whether neither the object nor anything below it has a problem.
+// Healthy reports whether the node and all its descendants are Current.
 func (n *Node) Healthy() bool {
 	healthy := true
 	n.Walk(func(node *Node) { healthy = healthy && node.Health == Current })
 	return healthy
 }
 
-// severities order healths by how much they call for somebody.
+// severities ranks Health values by urgency.
 var severities = map[Health]int{Failed: 6, Missing: 5, Foreign: 4, InProgress: 3, Terminating: 2, Unreadable: 1, Ended: 0, Current: 0}
 
-// Severity is how much the object, or the worst one below it, calls for somebody. It is 0 where all is well.
+// Severity returns the highest severity in the subtree, or 0 if it has no problem.
 func (n *Node) Severity() int {
 	worst := 0
 	n.Walk(func(node *Node) { worst = max(worst, severities[node.Health]) })
 	return worst
 }
 
-// Worst is the object to look at, or nil where all is well: of what is not healthy the deepest one, since what is above waits for
-// it. It looks into no other Component, which can tell more than its objects.
+// Worst returns the likely root cause, or nil if there is no problem. This is the deepest unhealthy node, since its
+// ancestors wait for it. It stops at a nested Component, whose status explains more than its objects.
 func (n *Node) Worst() *Node {
 	var worst *Node
-	for _, below := range n.Below {
-		severity := below.Severity()
+	for _, child := range n.Below {
+		severity := child.Severity()
 		if severity > severities[Unreadable] && (worst == nil || severity > worst.Severity()) {
-			worst = below
+			worst = child
 		}
 	}
 	switch {

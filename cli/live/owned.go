@@ -10,7 +10,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// ownedObjects are those that the Component's tracker names, and the results of its Jobs. A Component that has made nothing yet has no tracker.
+// ownedObjects returns the objects and Job results in the Component's tracker. A Component that has applied nothing has
+// no tracker.
 func ownedObjects(ctx context.Context, reader client.Reader, component *corev1alpha1.Component) ([]corev1alpha1.TrackedResource, jobResults, error) {
 	ledger, err := tracker.Read(ctx, reader, object.OwnerFor(component))
 	if ledger == nil || err != nil {

@@ -11,30 +11,30 @@ import (
 	"wheelwright.dev/wheelwright/cli/terminal"
 )
 
-// maxHealthy is how many healthy objects are shown side by side. One looks at a tree for those that are not.
+// maxHealthy limits the number of healthy siblings shown, so that unhealthy ones stand out.
 const maxHealthy = 20
 
-// Printer writes trees for people.
+// Printer prints trees as tables.
 type Printer struct {
 	Now time.Time
 	// All shows every object, however many are healthy.
 	All bool
 
-	rows [][]string
-	home string
+	rows          [][]string
+	rootNamespace string
 }
 
-// Print writes the tree: what is not healthy first, and what is healthy in full only where it is not much.
+// Print writes the tree with unhealthy nodes first, and folds long runs of healthy ones.
 func (p *Printer) Print(out io.Writer, root *Node) error {
 	p.rows = [][]string{{"OBJECT", "FROM", "HEALTH", "AGE", "MESSAGE"}}
-	p.home = root.Namespace
+	p.rootNamespace = root.Namespace
 	p.node(root, "", "")
 	return terminal.Table(out, p.rows)
 }
 
 func (p *Printer) node(node *Node, branch, trunk string) {
 	key := node.key()
-	if key.Namespace == p.home {
+	if key.Namespace == p.rootNamespace {
 		key.Namespace = ""
 	}
 	from := node.Output
@@ -49,10 +49,10 @@ func (p *Printer) node(node *Node, branch, trunk string) {
 		health += " (" + node.Reason + ")"
 	}
 	p.rows = append(p.rows, []string{branch + key.String(), cmp.Or(from, "-"), health, terminal.Age(node.Created, p.Now), p.message(node)})
-	p.below(node, trunk)
+	p.children(node, trunk)
 }
 
-func (p *Printer) below(node *Node, trunk string) {
+func (p *Printer) children(node *Node, trunk string) {
 	shown, folded := p.fold(node.Below)
 	last := len(shown) + len(node.Unread) - 1
 	if folded > 0 {
@@ -78,22 +78,22 @@ func (p *Printer) below(node *Node, trunk string) {
 	}
 }
 
-// fold sorts by how bad it is, and counts the healthy ones that are not shown.
+// fold sorts nodes by severity, and counts the healthy ones that it omits.
 func (p *Printer) fold(nodes []*Node) (shown []*Node, folded int) {
-	var bad, good []*Node
+	var unhealthy, healthy []*Node
 	for _, node := range nodes {
 		if node.Healthy() {
-			good = append(good, node)
+			healthy = append(healthy, node)
 		} else {
-			bad = append(bad, node)
+			unhealthy = append(unhealthy, node)
 		}
 	}
-	slices.SortStableFunc(bad, func(a, b *Node) int { return cmp.Compare(b.Severity(), a.Severity()) })
-	if !p.All && len(good) > maxHealthy {
-		folded = len(good) - maxHealthy
-		good = good[:maxHealthy]
+	slices.SortStableFunc(unhealthy, func(a, b *Node) int { return cmp.Compare(b.Severity(), a.Severity()) })
+	if !p.All && len(healthy) > maxHealthy {
+		folded = len(healthy) - maxHealthy
+		healthy = healthy[:maxHealthy]
 	}
-	return append(bad, good...), folded
+	return append(unhealthy, healthy...), folded
 }
 
 func (p *Printer) message(node *Node) string {

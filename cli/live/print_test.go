@@ -14,19 +14,19 @@ var noon = time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 
 // sample has one of everything that a tree may show.
 func sample() *Node {
-	made := noon.Add(-5 * time.Minute)
-	pod := &Node{APIVersion: "v1", Kind: "Pod", Namespace: "shop", Name: "web-1-a", Health: Failed, Reason: "CrashLoopBackOff", Message: "back-off", Created: made, UID: "4"}
-	set := &Node{APIVersion: "apps/v1", Kind: "ReplicaSet", Namespace: "shop", Name: "web-1", Health: InProgress, Created: made, UID: "3", Below: []*Node{pod}}
+	created := noon.Add(-5 * time.Minute)
+	pod := &Node{APIVersion: "v1", Kind: "Pod", Namespace: "shop", Name: "web-1-a", Health: Failed, Reason: "CrashLoopBackOff", Message: "back-off", Created: created, UID: "4"}
+	set := &Node{APIVersion: "apps/v1", Kind: "ReplicaSet", Namespace: "shop", Name: "web-1", Health: InProgress, Created: created, UID: "3", Below: []*Node{pod}}
 	return &Node{
 		APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Component", Namespace: "shop", Name: "web", Health: Failed, Reason: "Unhealthy",
-		Message: "0 of 1 pods are ready", Created: made, UID: "1", Component: &corev1alpha1.Component{},
+		Message: "0 of 1 pods are ready", Created: created, UID: "1", Component: &corev1alpha1.Component{},
 		Unread: []string{"you may not read objects of kind Certificate.cert-manager.io in namespace shop"},
 		Below: []*Node{
-			{APIVersion: "v1", Kind: "ConfigMap", Namespace: "shop", Name: "web", Output: "config", Health: Current, Created: made, UID: "5"},
+			{APIVersion: "v1", Kind: "ConfigMap", Namespace: "shop", Name: "web", Output: "config", Health: Current, Created: created, UID: "5"},
 			{APIVersion: "v1", Kind: "Service", Namespace: "edge", Name: "web", Health: Missing},
-			{APIVersion: "apps/v1", Kind: "Deployment", Namespace: "shop", Name: "web", Output: "workload", Health: InProgress, Created: made, UID: "2", Below: []*Node{set}},
-			{APIVersion: "rbac.authorization.k8s.io/v1", Kind: "ClusterRole", Name: "web", Health: Terminating, Held: []string{"example.com/kept"}, Created: made, UID: "6"},
-			{APIVersion: "batch/v1", Kind: "Job", Namespace: "shop", Name: "web-x", Step: "migrate", Health: Current, Created: made, UID: "7"},
+			{APIVersion: "apps/v1", Kind: "Deployment", Namespace: "shop", Name: "web", Output: "workload", Health: InProgress, Created: created, UID: "2", Below: []*Node{set}},
+			{APIVersion: "rbac.authorization.k8s.io/v1", Kind: "ClusterRole", Name: "web", Health: Terminating, Held: []string{"example.com/kept"}, Created: created, UID: "6"},
+			{APIVersion: "batch/v1", Kind: "Job", Namespace: "shop", Name: "web-x", Step: "migrate", Health: Current, Created: created, UID: "7"},
 		},
 	}
 }
@@ -78,7 +78,7 @@ func TestManyHealthyObjectsAreCounted(t *testing.T) {
 	}
 }
 
-func TestWorstIsTheDeepestOfTheWorst(t *testing.T) {
+func TestWorst(t *testing.T) {
 	tree := sample()
 	if got := tree.Worst(); got == nil || got.Name != "web-1-a" {
 		t.Errorf("got %v, want the pod", got)
@@ -89,6 +89,6 @@ func TestWorstIsTheDeepestOfTheWorst(t *testing.T) {
 	}
 	tree.Health = Current
 	if got := tree.Worst(); got != nil {
-		t.Errorf("got %v of a tree in which all is well", got)
+		t.Errorf("got %v for a healthy tree", got)
 	}
 }

@@ -20,7 +20,7 @@ import (
 const parallelReads = 8
 
 // releases adds the objects of a Component's Helm releases. They are read by name, because no label identifies their release.
-func (r *reading) releases(ctx context.Context, parent *Node, rules *assessment.Rules) {
+func (r *treeReader) releases(ctx context.Context, parent *Node, rules *assessment.Rules) {
 	var group errgroup.Group
 	group.SetLimit(parallelReads)
 	for _, release := range parent.Component.Status.HelmReleases {
@@ -44,7 +44,7 @@ func (r *reading) releases(ctx context.Context, parent *Node, rules *assessment.
 }
 
 // readByName does not read the data of ConfigMaps and Secrets.
-func (r *reading) readByName(ctx context.Context, node *Node) {
+func (r *treeReader) readByName(ctx context.Context, node *Node) {
 	var found client.Object = &unstructured.Unstructured{}
 	if node.APIVersion == "v1" && (node.Kind == "ConfigMap" || node.Kind == "Secret") {
 		found = &metav1.PartialObjectMetadata{}
@@ -59,8 +59,8 @@ func (r *reading) readByName(ctx context.Context, node *Node) {
 	case apierrors.IsNotFound(err) || meta.IsNoMatchError(err):
 		node.Health = Missing
 	case err != nil:
-		node.Health, node.Message = Unreadable, refusal("the object by its name", err)
+		node.Health, node.Message = Unreadable, readFailure("the object by its name", err)
 	default:
-		node.take(live)
+		node.setFromObject(live)
 	}
 }

@@ -10,23 +10,23 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// WholeSpec is a Component's spec with the properties, traits and definitions that the hub signed, which the cluster does not show where
-// they are large. Nobody checks the signature here: it is for people to read, and not to be acted upon.
-func WholeSpec(shown corev1alpha1.ComponentSpec) corev1alpha1.ComponentSpec {
-	if shown.Signed == nil {
-		return shown
+// WholeSpec returns spec with the properties, traits and definitions from the signed statement, which the visible spec
+// omits if they are large. It does not verify the signature, so use the result for display only.
+func WholeSpec(spec corev1alpha1.ComponentSpec) corev1alpha1.ComponentSpec {
+	if spec.Signed == nil {
+		return spec
 	}
 	signed := corev1alpha1.ComponentSpec{}
-	statement, err := sign.Unverified(shown.Signed)
+	statement, err := sign.Unverified(spec.Signed)
 	if err != nil || statement.DecodeSpec(&signed) != nil {
-		return shown // the agent says what is wrong with it
+		return spec // the agent reports the error
 	}
-	shown.Properties, shown.Traits, shown.DefinitionSnapshot = signed.Properties, signed.Traits, signed.DefinitionSnapshot
-	shown.Signed = nil
-	return shown
+	spec.Properties, spec.Traits, spec.DefinitionSnapshot = signed.Properties, signed.Traits, signed.DefinitionSnapshot
+	spec.Signed = nil
+	return spec
 }
 
-// ShowWhole puts the whole spec into a Component as the API has it.
+// ShowWhole applies WholeSpec to an unstructured Component.
 func ShowWhole(component *unstructured.Unstructured) error {
 	typed := &corev1alpha1.Component{}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(component.Object, typed); err != nil {

@@ -22,10 +22,10 @@ func signed(t *testing.T, spec string) *corev1alpha1.Envelope {
 	return envelope
 }
 
-func TestTheWholeSpecIsShown(t *testing.T) {
+func TestWholeSpec(t *testing.T) {
 	broken := signed(t, `{"type":5}`)
 	for name, c := range map[string]struct{ shown, want corev1alpha1.ComponentSpec }{
-		"by hand": {corev1alpha1.ComponentSpec{Type: "a"}, corev1alpha1.ComponentSpec{Type: "a"}},
+		"unsigned": {corev1alpha1.ComponentSpec{Type: "a"}, corev1alpha1.ComponentSpec{Type: "a"}},
 		"from the hub": {
 			corev1alpha1.ComponentSpec{Type: "a", Revision: "r1", Signed: signed(t, `{"type":"a","properties":{"n":9007199254740993},"traits":[{"type":"b"}]}`)},
 			corev1alpha1.ComponentSpec{
@@ -36,7 +36,7 @@ func TestTheWholeSpecIsShown(t *testing.T) {
 			corev1alpha1.ComponentSpec{Type: "a", Properties: &runtime.RawExtension{Raw: []byte(`{"n":2}`)}, Signed: signed(t, `{"type":"a","properties":{"n":1}}`)},
 			corev1alpha1.ComponentSpec{Type: "a", Properties: &runtime.RawExtension{Raw: []byte(`{"n":1}`)}},
 		},
-		"nothing that can be read": {corev1alpha1.ComponentSpec{Type: "a", Signed: broken}, corev1alpha1.ComponentSpec{Type: "a", Signed: broken}},
+		"undecodable": {corev1alpha1.ComponentSpec{Type: "a", Signed: broken}, corev1alpha1.ComponentSpec{Type: "a", Signed: broken}},
 	} {
 		if diff := cmp.Diff(c.want, WholeSpec(c.shown)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
@@ -44,8 +44,7 @@ func TestTheWholeSpecIsShown(t *testing.T) {
 	}
 }
 
-// Numbers are shown as they were written, however large.
-func TestTheWholeSpecStandsInWhatTheAPIHas(t *testing.T) {
+func TestShowWholeKeepsLargeNumbers(t *testing.T) {
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&corev1alpha1.Component{
 		Spec: corev1alpha1.ComponentSpec{Type: "a", Signed: signed(t, `{"type":"a","properties":{"n":9007199254740993}}`)},
 	})

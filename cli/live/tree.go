@@ -13,29 +13,29 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// maxDepth bounds the Components that are followed one within the other; the agent makes fewer.
+// maxDepth limits the nesting that is followed. The agent's own limit is lower.
 const maxDepth = 16
 
-// maxLooks bounds the objects that are looked up one by one, since the lists do not show them.
-const maxLooks = 20
+// maxLookups limits the number of unlisted objects that are read by name.
+const maxLookups = 20
 
-// reading is one reading of a tree. It lists each kind once for each namespace and level of composition.
-type reading struct {
-	reader client.Reader
-	root   *Node
-	seen   map[types.UID]bool
-	looks  int
+// treeReader holds the state of one call of Tree. It lists each kind once per namespace and nesting level.
+type treeReader struct {
+	reader  client.Reader
+	root    *Node
+	seen    map[types.UID]bool
+	lookups int
 }
 
-// Tree reads a Component's outputs, those of the Components among them, and the pods below. What could not be read is said in the
-// tree; the error is that of ctx.
+// Tree reads a Component's outputs, nested Components and pods. Read errors are recorded in the tree; only an error of
+// ctx is returned.
 func Tree(ctx context.Context, reader client.Reader, component *corev1alpha1.Component) (*Node, error) {
 	root := &Node{
 		APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Component",
 		Namespace: component.Namespace, Name: component.Name,
 	}
-	root.takeComponent(component)
-	r := &reading{reader: reader, root: root, seen: map[types.UID]bool{component.UID: true}}
+	root.setFromComponent(component)
+	r := &treeReader{reader: reader, root: root, seen: map[types.UID]bool{component.UID: true}}
 	level := []*Node{root}
 	for depth := 0; len(level) > 0; depth++ {
 		if depth == maxDepth {
@@ -54,8 +54,8 @@ func Tree(ctx context.Context, reader client.Reader, component *corev1alpha1.Com
 	return root, nil
 }
 
-// outputs reads what the Components of a level own, and gives back the Components among that.
-func (r *reading) outputs(ctx context.Context, level []*Node) ([]*Node, error) {
+// outputs reads the objects of one level of Components, and returns the nested Components.
+func (r *treeReader) outputs(ctx context.Context, level []*Node) ([]*Node, error) {
 	wanted := listings{}
 	for _, parent := range level {
 		rules, err := assessment.Compile(parent.Component.Spec.HealthRules)
@@ -68,7 +68,7 @@ func (r *reading) outputs(ctx context.Context, level []*Node) ([]*Node, error) {
 			if ctx.Err() != nil {
 				return nil, ctx.Err()
 			}
-			parent.Unread = append(parent.Unread, refusal("its ResourceTracker, which names what it owns", err))
+			parent.Unread = append(parent.Unread, readFailure("its ResourceTracker, which names what it owns", err))
 			continue
 		}
 		for _, resource := range resources {
@@ -79,8 +79,8 @@ func (r *reading) outputs(ctx context.Context, level []*Node) ([]*Node, error) {
 			wanted.add(kind, parent, node)
 		}
 	}
-	for _, one := range wanted.sorted() {
-		if err := r.fill(ctx, one); err != nil {
+	for _, request := range wanted.sorted() {
+		if err := r.fill(ctx, request); err != nil {
 			return nil, err
 		}
 	}

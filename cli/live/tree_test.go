@@ -23,7 +23,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// cluster is one that counts what is asked of it, and refuses some of it.
+// cluster is a fake client that counts requests and can fail lists.
 type cluster struct {
 	client.WithWatch
 	calls  int
@@ -40,21 +40,21 @@ func newCluster(t *testing.T, objects ...client.Object) *cluster {
 			t.Fatal(err)
 		}
 	}
-	made := &cluster{refuse: func(string) error { return nil }}
-	made.WithWatch = fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).WithInterceptorFuncs(interceptor.Funcs{
+	c := &cluster{refuse: func(string) error { return nil }}
+	c.WithWatch = fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).WithInterceptorFuncs(interceptor.Funcs{
 		Get: func(ctx context.Context, next client.WithWatch, key client.ObjectKey, object client.Object, options ...client.GetOption) error {
-			made.calls++
+			c.calls++
 			return next.Get(ctx, key, object, options...)
 		},
 		List: func(ctx context.Context, next client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
-			made.calls++
-			if err := made.refuse(fmt.Sprintf("%T %s", list, list.GetObjectKind().GroupVersionKind().Kind)); err != nil {
+			c.calls++
+			if err := c.refuse(fmt.Sprintf("%T %s", list, list.GetObjectKind().GroupVersionKind().Kind)); err != nil {
 				return err
 			}
 			return next.List(ctx, list, options...)
 		},
 	}).Build()
-	return made
+	return c
 }
 
 func owned(name, owner string) metav1.ObjectMeta {
@@ -62,9 +62,9 @@ func owned(name, owner string) metav1.ObjectMeta {
 }
 
 func controlled(name, kind, owner string) metav1.ObjectMeta {
-	yes := true
+	isController := true
 	return metav1.ObjectMeta{Namespace: "shop", Name: name, UID: types.UID("uid-" + name),
-		OwnerReferences: []metav1.OwnerReference{{Kind: kind, Name: owner, UID: types.UID("uid-" + owner), Controller: &yes}}}
+		OwnerReferences: []metav1.OwnerReference{{Kind: kind, Name: owner, UID: types.UID("uid-" + owner), Controller: &isController}}}
 }
 
 func ledger(name string, resources ...corev1alpha1.TrackedResource) *corev1alpha1.ResourceTracker {
@@ -76,9 +76,10 @@ func tracked(apiVersion, kind, name string) corev1alpha1.TrackedResource {
 	return corev1alpha1.TrackedResource{Group: version.Group, Version: version.Version, Kind: kind, Namespace: "shop", Name: name}
 }
 
-// world is a Component of n ConfigMaps and of ten Components, each of which has a Deployment with a pod. Two lead to each other.
-func world(n int) []client.Object {
-	ofComponent := corev1alpha1.GroupVersion.String()
+// fixture returns a Component with n ConfigMaps and ten nested Components, each with a Deployment and a pod. The
+// trackers contain a cycle.
+func fixture(n int) []client.Object {
+	componentVersion := corev1alpha1.GroupVersion.String()
 	root := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "site", UID: "uid-site"}}
 	objects := []client.Object{root}
 	var resources []corev1alpha1.TrackedResource
@@ -87,38 +88,38 @@ func world(n int) []client.Object {
 		objects = append(objects, &corev1.ConfigMap{ObjectMeta: owned(name, "site")})
 		resources = append(resources, tracked("v1", "ConfigMap", name))
 	}
-	one := int32(1)
+	replicas := int32(1)
 	for i := range 10 {
 		name := fmt.Sprint("part-", i)
-		resources = append(resources, tracked(ofComponent, "Component", name))
+		resources = append(resources, tracked(componentVersion, "Component", name))
 		objects = append(objects,
 			&corev1alpha1.Component{ObjectMeta: owned(name, "site")},
-			ledger(name, tracked("apps/v1", "Deployment", "web-"+name), tracked(ofComponent, "Component", "part-0")),
+			ledger(name, tracked("apps/v1", "Deployment", "web-"+name), tracked(componentVersion, "Component", "part-0")),
 			&appsv1.Deployment{ObjectMeta: owned("web-"+name, name)},
 			&appsv1.ReplicaSet{ObjectMeta: controlled("old-"+name, "Deployment", "web-"+name)},
-			&appsv1.ReplicaSet{ObjectMeta: controlled("set-"+name, "Deployment", "web-"+name), Spec: appsv1.ReplicaSetSpec{Replicas: &one}},
+			&appsv1.ReplicaSet{ObjectMeta: controlled("set-"+name, "Deployment", "web-"+name), Spec: appsv1.ReplicaSetSpec{Replicas: &replicas}},
 			&corev1.Pod{ObjectMeta: controlled("pod-"+name, "ReplicaSet", "set-"+name)},
 		)
 	}
 	return append(objects, ledger("site", resources...))
 }
 
-func read(t *testing.T, from *cluster, name string) *Node {
+func read(t *testing.T, spoke *cluster, name string) *Node {
 	t.Helper()
-	component, err := Get(t.Context(), from, client.ObjectKey{Namespace: "shop", Name: name})
+	component, err := Get(t.Context(), spoke, client.ObjectKey{Namespace: "shop", Name: name})
 	if err != nil {
 		t.Fatal(err)
 	}
-	tree, err := Tree(t.Context(), from, component)
+	tree, err := Tree(t.Context(), spoke, component)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return tree
 }
 
-func TestKindsAreListedAndObjectsAreNotReadOneByOne(t *testing.T) {
-	from := newCluster(t, world(2000)...)
-	tree := read(t, from, "site")
+func TestTreeListsByKind(t *testing.T) {
+	spoke := newCluster(t, fixture(2000)...)
+	tree := read(t, spoke, "site")
 	kinds := map[string]int{}
 	tree.Walk(func(node *Node) { kinds[node.Kind]++ })
 	for kind, want := range map[string]int{"ConfigMap": 2000, "Component": 1 + 10 + 10, "Deployment": 10, "ReplicaSet": 10, "Pod": 10} {
@@ -126,21 +127,21 @@ func TestKindsAreListedAndObjectsAreNotReadOneByOne(t *testing.T) {
 			t.Errorf("got %d objects of kind %s, want %d", kinds[kind], kind, want)
 		}
 	}
-	// The Component, eleven trackers, two kinds at each of two levels, what lies below, and a few that are not where they should be.
-	if most := 1 + 2*11 + 4 + 3 + maxLooks; from.calls > most {
-		t.Errorf("%d calls for 2000 objects, want at most %d", from.calls, most)
+	// The Component, eleven trackers, two kinds at each of two levels, the workloads, and the lookups.
+	if limit := 1 + 2*11 + 4 + 3 + maxLookups; spoke.calls > limit {
+		t.Errorf("%d calls for 2000 objects, want at most %d", spoke.calls, limit)
 	}
 }
 
-func TestWhatMayNotBeReadIsShownAsThat(t *testing.T) {
-	from := newCluster(t, world(1)...)
-	from.refuse = func(kind string) error {
+func TestTreeMarksForbiddenObjects(t *testing.T) {
+	spoke := newCluster(t, fixture(1)...)
+	spoke.refuse = func(kind string) error {
 		if strings.Contains(kind, "DeploymentList") || strings.Contains(kind, "PodList") {
 			return apierrors.NewForbidden(schema.GroupResource{Resource: "things"}, "", errors.New("no"))
 		}
 		return nil
 	}
-	tree := read(t, from, "site")
+	tree := read(t, spoke, "site")
 	unreadable := 0
 	tree.Walk(func(node *Node) {
 		if node.Health == Unreadable && node.Message == "you may not read objects of kind Deployment.apps in namespace shop" {
@@ -155,11 +156,11 @@ func TestWhatMayNotBeReadIsShownAsThat(t *testing.T) {
 	}
 }
 
-func TestObjectsThatAreGoneOrSomebodyElsesAreToldApart(t *testing.T) {
-	from := newCluster(t,
+func TestTreeMissingAndForeignObjects(t *testing.T) {
+	spoke := newCluster(t,
 		&corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", UID: "uid-web"}},
 		&corev1.ConfigMap{ObjectMeta: owned("theirs", "other")}, ledger("web", tracked("v1", "ConfigMap", "theirs"), tracked("v1", "ConfigMap", "gone")))
-	tree := read(t, from, "web")
+	tree := read(t, spoke, "web")
 	if gone, theirs := tree.Below[0].Health, tree.Below[1].Health; theirs != Foreign || gone != Missing {
 		t.Errorf("got %s and %s", theirs, gone)
 	}
@@ -171,29 +172,29 @@ func TestSharedAndEndedObjects(t *testing.T) {
 	shared.Annotations = map[string]string{corev1alpha1.SharedByAnnotation: "shop/web/uid-web"}
 	once := tracked("v1", "ConfigMap", "once")
 	once.Applied = true
-	from := newCluster(t,
+	spoke := newCluster(t,
 		&corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", UID: "uid-web"}},
 		&corev1.ConfigMap{ObjectMeta: shared}, ledger("web", tracked("v1", "ConfigMap", "shared"), once))
-	tree := read(t, from, "web")
+	tree := read(t, spoke, "web")
 	if ended, shared := tree.Below[0].Health, tree.Below[1]; ended != Ended || shared.Health != Current || shared.Message != "shared with Component shop/first, which applies it" {
 		t.Errorf("got %s, and %s: %s", ended, shared.Health, shared.Message)
 	}
 }
 
-func TestAnInterruptionEndsReading(t *testing.T) {
-	from := newCluster(t, world(1)...)
+func TestTreeStopsOnCancel(t *testing.T) {
+	spoke := newCluster(t, fixture(1)...)
 	ctx, stop := context.WithCancel(t.Context())
-	from.refuse = func(string) error {
+	spoke.refuse = func(string) error {
 		stop()
 		return ctx.Err()
 	}
 	component := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "site", UID: "uid-site"}}
-	if _, err := Tree(ctx, from, component); !errors.Is(err, context.Canceled) {
+	if _, err := Tree(ctx, spoke, component); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
 	}
 }
 
-func TestErrorsSayWhatToDo(t *testing.T) {
+func TestExplain(t *testing.T) {
 	for want, err := range map[string]error{
 		"this cluster does not serve Components: install the agent there": &meta.NoKindMatchError{},
 		"Component shop/web is not on this cluster: run wheel get":        apierrors.NewNotFound(schema.GroupResource{}, "web"),
