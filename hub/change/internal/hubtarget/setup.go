@@ -38,7 +38,7 @@ func Setup(mgr ctrl.Manager) error {
 		controller = controller.Watches(watched(kind), handler.EnqueueRequestsFromMapFunc(requestsForMarked), builder.WithPredicates(edited))
 	}
 	if err := controller.Complete(r); err != nil {
-		return fmt.Errorf("setting up the controller of Spaces that target the hub: %w", err)
+		return fmt.Errorf("setting up the hub target controller: %w", err)
 	}
 	return nil
 }
