@@ -66,7 +66,7 @@ func setupAutomation(mgr ctrl.Manager, spaces spaceindex.Index, workers int) err
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(a)
 	if err != nil {
-		return fmt.Errorf("setting up the controller of automatic orders: %w", err)
+		return fmt.Errorf("setting up the automatic order controller: %w", err)
 	}
 	return nil
 }

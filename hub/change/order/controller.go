@@ -113,7 +113,7 @@ func (r *Reconciler) finalize(ctx context.Context, order *changev1alpha1.ChangeO
 			stopped := revision.DeepCopy()
 			stopped.Labels[changev1alpha1.StoppedLabel] = "true"
 			if err := r.hubClient.Patch(ctx, stopped, client.MergeFrom(revision)); client.IgnoreNotFound(err) != nil {
-				return fmt.Errorf("noting that ChangeOrder %s was stopped at PackageRevision %s: %w", order.Name, revision.Name, err)
+				return fmt.Errorf("recording the stop of ChangeOrder %s on PackageRevision %s: %w", order.Name, revision.Name, err)
 			}
 		}
 	}

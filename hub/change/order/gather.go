@@ -33,7 +33,7 @@ func GatherWith(ctx context.Context, hubReader client.Reader, order *changev1alp
 		err = found.readNamespace(ctx, hubReader, order.Namespace)
 	}
 	if err != nil {
-		return gate.Facts{}, fmt.Errorf("reading what ChangeOrder %s is about: %w", order.Name, err)
+		return gate.Facts{}, fmt.Errorf("reading the objects related to ChangeOrder %s: %w", order.Name, err)
 	}
 	facts := gate.NewFacts(order, found.spaces.Items, found.revisions.Items, found.orders.Items, windows.Items)
 	facts.Now = now

@@ -110,7 +110,7 @@ func (r *Reconciler) createUpgrade(ctx context.Context, facts gate.Facts, space 
 		err = r.hubClient.Create(ctx, revision)
 	}
 	if err != nil && !apierrors.IsAlreadyExists(err) { // AlreadyExists means that the cache is stale
-		return fmt.Errorf("bringing the change to Space %s: %w", space.Name, err)
+		return fmt.Errorf("promoting the change to Space %s: %w", space.Name, err)
 	}
 	return nil
 }

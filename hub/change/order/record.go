@@ -25,7 +25,7 @@ func (r *Reconciler) write(ctx context.Context, order *changev1alpha1.ChangeOrde
 	}
 	entry.Spaces, entry.Evidence = entry.Spaces[:min(len(entry.Spaces), maxRecorded)], entry.Evidence[:min(len(entry.Evidence), maxRecorded)]
 	if err := record.Write(ctx, r.hubClient, order, key, entry); err != nil {
-		return fmt.Errorf("recording what happened to ChangeOrder %s: %w", order.Name, err)
+		return fmt.Errorf("writing a ChangeRecord for ChangeOrder %s: %w", order.Name, err)
 	}
 	return nil
 }

@@ -61,7 +61,7 @@ func SetupWithChecks(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, workers i
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(r)
 	if err != nil {
-		return fmt.Errorf("setting up the controller of ChangeOrders: %w", err)
+		return fmt.Errorf("setting up the ChangeOrder controller: %w", err)
 	}
 	return setupAutomation(mgr, spaces, workers)
 }
