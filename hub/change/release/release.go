@@ -73,7 +73,7 @@ func Of(ctx context.Context, space *changev1alpha1.Space, stored contentstore.Co
 		return nil, err
 	}
 	b := &builder{space: space, clusters: sets.New(clusters...), ordered: !stored.Legacy && !stored.Unordered, names: map[string]string{
-		"Application " + manifestsName(space): "the Application that the hub makes of all other objects",
+		"Application " + manifestsName(space): "the generated Application for plain objects",
 	}}
 	var problems []error
 	for _, resource := range set.Objects {
@@ -145,7 +145,7 @@ func (b *builder) reserveName(resource *content.Resource, name string) error {
 	if other := b.names[name]; other != "" {
 		return fmt.Errorf("%s has the same name, and both are released to namespace %s: rename one of them", other, Namespace(b.space))
 	}
-	b.names[name] = "that at " + resource.Place()
+	b.names[name] = "the object at " + resource.Place()
 	return nil
 }
 

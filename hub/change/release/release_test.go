@@ -111,9 +111,9 @@ func TestBuildRejectsUndeliverableObjects(t *testing.T) {
 		"Vald on another cluster": {"vald.yaml", "id: prod-eu", "id: dev-eu", "does not select dev-eu"},
 		"a workflow":              {"more.yaml", "", "apiVersion: confighub.com/v1\nkind: ChangeWorkflow\nmetadata: {name: a}\n", "must be in a Space without a target"},
 		"a kind of the hub":       {"more.yaml", "", "apiVersion: change.wheelwright.dev/v1alpha1\nkind: Space\nmetadata: {name: a}\n", "more.yaml:1: Space.change.wheelwright.dev a: it is a kind of the hub"},
-		"the same name":           {"more.yaml", "", strings.Replace(app, "elsewhere", "other", 1), "that at app.yaml:1 has the same name, and both are released to namespace team"},
-		"the same definition":     {"more.yaml", "", strings.Replace(definition, "name: web", "name: web, namespace: other", 1), "that at definition.yaml:1 has the same name"},
-		"a reserved name":         {"app.yaml", "name: shop,", "name: shop-prod-manifests,", "the Application that the hub makes of all other objects has the same name"},
+		"the same name":           {"more.yaml", "", strings.Replace(app, "elsewhere", "other", 1), "the object at app.yaml:1 has the same name, and both are released to namespace team"},
+		"the same definition":     {"more.yaml", "", strings.Replace(definition, "name: web", "name: web, namespace: other", 1), "the object at definition.yaml:1 has the same name"},
+		"a reserved name":         {"app.yaml", "name: shop,", "name: shop-prod-manifests,", "the generated Application for plain objects has the same name"},
 		"a step":                  {"more.yaml", "", "apiVersion: core.wheelwright.dev/v1alpha1\nkind: WorkflowStepDefinition\nmetadata: {name: a}\n", "apply it to the hub"},
 	} {
 		t.Run(name, func(t *testing.T) {
