@@ -155,7 +155,7 @@ func (r *Reconciler) writeAll(ctx context.Context, space *changev1alpha1.Space, 
 	}
 	for i, object := range objects {
 		if err := r.write(ctx, object, nil); err != nil && i > 0 {
-			return fmt.Errorf("%d of its %d objects are on the hub already, and then: %w", i, len(objects), err)
+			return fmt.Errorf("%d of its %d objects were written before this error: %w", i, len(objects), err)
 		} else if err != nil {
 			return err
 		}

@@ -76,7 +76,7 @@ func SetupWithOptions(mgr ctrl.Manager, options Options) error {
 		WithOptions(controller.Options{MaxConcurrentReconciles: options.Workers}).
 		Complete(r)
 	if err != nil {
-		return fmt.Errorf("setting up the controller of Spaces: %w", err)
+		return fmt.Errorf("setting up the Space controller: %w", err)
 	}
 	return deletedRevisions{Reconciler: r, spaces: spaces}.setup(mgr)
 }

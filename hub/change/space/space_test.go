@@ -204,7 +204,7 @@ func TestPartialReleaseError(t *testing.T) {
 		objects[i].SetName(name)
 	}
 	err := (&Reconciler{hubClient: full}).writeAll(t.Context(), &changev1alpha1.Space{}, objects, nil)
-	if !errors.As(err, new(*refusal)) || !strings.Contains(err.Error(), "1 of its 2 objects are on the hub already, and then: writing Application team/second") {
+	if !errors.As(err, new(*refusal)) || !strings.Contains(err.Error(), "1 of its 2 objects were written before this error: writing Application team/second") {
 		t.Errorf("got %v", err)
 	}
 }
