@@ -263,7 +263,7 @@ func (p *parser) check(at token, c *comparison) (err error) {
 		}
 		c.pattern = like(c.values[0], strings.HasSuffix(c.operator, "ILIKE"))
 	case c.left.isLength && isLiteral && !isNumber(c.values[0]):
-		return p.fail(at, "a number is expected, since LEN is one")
+		return p.fail(at, "a number is expected, since LEN returns a number")
 	case c.left.name == "CreatedAt" && isLiteral:
 		if _, ok := parseTime(c.values[0]); !ok {
 			return p.fail(at, "a time is expected, such as '2026-02-18T23:16:34'")
