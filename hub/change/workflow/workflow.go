@@ -51,7 +51,7 @@ func Find(files content.Files, name string) (foundName string, found *v1alpha1.W
 	case len(names) == 0:
 		return "", nil, errors.New("its package has no ChangeWorkflow")
 	case found == nil && err == nil:
-		return "", nil, fmt.Errorf("its package has no ChangeWorkflow %s, but %s", name, strings.Join(names, ", "))
+		return "", nil, fmt.Errorf("its package has no ChangeWorkflow %s, only %s", name, strings.Join(names, ", "))
 	case name == "" && len(names) > 1:
 		return "", nil, fmt.Errorf("its package has several ChangeWorkflows, of which one must be named: %s", strings.Join(names, ", "))
 	}

@@ -49,7 +49,7 @@ func TestFind(t *testing.T) {
 		want  string
 	}{
 		"none":   {content.Files{}, "has no ChangeWorkflow"},
-		"others": {files, "has no ChangeWorkflow others, but acme-main-line"},
+		"others": {files, "has no ChangeWorkflow others, only acme-main-line"},
 		"":       {content.Files{"a.yaml": mainLine, "b.yaml": strings.Replace(mainLine, "acme", "other", 1)}, "one must be named: acme-main-line, other-main-line"},
 	} {
 		if _, _, err := workflow.Find(tc.files, name); err == nil || !strings.Contains(err.Error(), tc.want) {
