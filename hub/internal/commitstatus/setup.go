@@ -33,7 +33,7 @@ func Setup(mgr ctrl.Manager, insecure bool, workers int) error {
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(r)
 	if err != nil {
-		return fmt.Errorf("setting up the controller of commit statuses: %w", err)
+		return fmt.Errorf("setting up the commit status controller: %w", err)
 	}
 	return nil
 }
