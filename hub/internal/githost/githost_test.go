@@ -168,8 +168,8 @@ func TestResponsesAreNotTrusted(t *testing.T) {
 	for want, fault := range map[string]http.HandlerFunc{
 		"redirects the request (307":           redirect(other.URL, http.StatusTemporaryRedirect),
 		"redirects the request (301":           redirect(host.URL, http.StatusMovedPermanently),
-		"is not that of a git host":            respond(http.StatusOK, "<html>Sign in</html>"),
-		"is no commit status":                  respond(http.StatusOK, "{}"),
+		"does not come from a git host API":    respond(http.StatusOK, "<html>Sign in</html>"),
+		"is not a commit status":               respond(http.StatusOK, "{}"),
 		"too large":                            respond(http.StatusOK, strings.Repeat(" ", maxResponse+1)),
 		"(403 Forbidden): allow them":          respond(http.StatusForbidden, "an internal page"),
 		"(401 Unauthorized: no token *** [0m)": respond(http.StatusUnauthorized, `{"message": "no token\n`+githosttest.Token+`\u001b[0m"}`),

@@ -100,7 +100,7 @@ func call[Request, Response any](ctx context.Context, a *api, auth authorization
 	}
 	decoded := new(Response)
 	if err := json.Unmarshal(text, decoded); err != nil {
-		return nil, fmt.Errorf("the response of %s is not that of a git host: check the provider and the address of the API", a.root)
+		return nil, fmt.Errorf("the response of %s does not come from a git host API: check the provider and the address of the API", a.root)
 	}
 	return decoded, nil
 }

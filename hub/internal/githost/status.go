@@ -151,7 +151,7 @@ func (c *Client) SetStatus(ctx context.Context, status Status) error {
 	path, request := c.requestFor(status)
 	created, err := call[statusRequest, identified](ctx, c.api, auth, path, request)
 	if err == nil && created.ID == "" {
-		return fmt.Errorf("the response of %s is no commit status: check the provider and the address of the API", c.api.root)
+		return fmt.Errorf("the response of %s is not a commit status: check the provider and the address of the API", c.api.root)
 	}
 	if c.app != nil && isDenied(codeOf(err)) {
 		c.app.discard(auth.secret)
