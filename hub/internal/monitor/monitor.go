@@ -32,7 +32,7 @@ var eventLimits = record.CorrelatorOptions{BurstSize: 200, QPS: 0.1, MaxEvents: 
 func Setup(mgr manager.Manager, sources Sources) error {
 	events, err := corev1client.NewForConfigAndClient(mgr.GetConfig(), mgr.GetHTTPClient())
 	if err != nil {
-		return fmt.Errorf("making a client for Events: %w", err)
+		return fmt.Errorf("creating a client for Events: %w", err)
 	}
 	initializeHistograms()
 	return mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
