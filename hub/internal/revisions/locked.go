@@ -44,7 +44,7 @@ func (s Store) KeepSnapshot(
 		Data: runtime.RawExtension{Raw: raw}, Revision: app.Generation,
 	}
 	if err := s.HubClient.Create(ctx, revision); err != nil && !apierrors.IsAlreadyExists(err) {
-		return fmt.Errorf("keeping the content of definition %s: %w", lock.Type, err)
+		return fmt.Errorf("storing the content of definition %s: %w", lock.Type, err)
 	}
 	return nil
 }

@@ -125,7 +125,7 @@ func (s Store) createRevision(ctx context.Context, app *corev1alpha1.Application
 		}
 	}
 	if err != nil {
-		return fmt.Errorf("keeping revision %d of Application %s/%s: %w", number, app.Namespace, app.Name, err)
+		return fmt.Errorf("storing revision %d of Application %s/%s: %w", number, app.Namespace, app.Name, err)
 	}
 	return nil
 }
