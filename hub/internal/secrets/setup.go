@@ -71,7 +71,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, dispatcher *ocm.Dispatcher, ke
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(r)
 	if err != nil {
-		return nil, fmt.Errorf("setting up the controller of Secrets: %w", err)
+		return nil, fmt.Errorf("setting up the Secret controller: %w", err)
 	}
 	return r.reports, nil
 }
