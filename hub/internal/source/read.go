@@ -28,30 +28,30 @@ const maxLine = 256
 // not returned as an error.
 func (r *Reconciler) read(ctx context.Context, f *facts, tip head) (content.Files, error) {
 	ctrl.LoggerFrom(ctx).Info("building commit", "commit", tip.commit)
-	read := &buildResult{generation: f.space.Generation, parts: manifestset.HashParts(f.parts()), commit: packagev1alpha1.Commit{Repo: f.space.Spec.Git.Repo, ID: tip.commit}}
+	build := &buildResult{generation: f.space.Generation, parts: manifestset.HashParts(f.parts()), commit: packagev1alpha1.Commit{Repo: f.space.Spec.Git.Repo, ID: tip.commit}}
 	var folder *manifestset.Folder
 	fetcher := r.fetcher(f)
 	snapshot, err := tip.remote.Snapshot(ctx, tip.commit, f.selection())
 	if err == nil {
-		read.inputs = snapshot.Files.Hash()
-		read.setCommit(tip.commit, snapshot)
+		build.inputs = snapshot.Files.Hash()
+		build.setCommit(tip.commit, snapshot)
 		folder, err = r.packageOf(ctx, fetcher, f, snapshot.Files)
 	}
-	read.dependencies = fetcher.Records()
+	build.dependencies = fetcher.Records()
 	switch {
 	case errors.As(err, new(*dependency.Error)):
 		return nil, err
 	case errors.As(err, new(git.ContentError)), errors.As(err, new(gitsource.InvalidError)):
-		f.state.build, read.invalid = read, err
+		f.state.build, build.invalid = build, err
 		return nil, nil
 	case err != nil:
 		return nil, err
 	}
-	read.commit.ContentHash = folder.Files.SourceHash()
+	build.commit.ContentHash = folder.Files.SourceHash()
 	for _, line := range manifestset.Summary(folder.Notices) {
-		read.skipped = append(read.skipped, diagnosis.Bound(line))
+		build.skipped = append(build.skipped, diagnosis.Bound(line))
 	}
-	f.state.build = read
+	f.state.build = build
 	return folder.Files, nil
 }
 

@@ -49,7 +49,7 @@ func Setup(mgr ctrl.Manager, remotes *git.Remotes, hosts *dependency.Hosts, work
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(r)
 	if err != nil {
-		return nil, fmt.Errorf("setting up the controller of sources: %w", err)
+		return nil, fmt.Errorf("setting up the source controller: %w", err)
 	}
 	return r, nil
 }
