@@ -54,7 +54,7 @@ func Setup(mgr ctrl.Manager, workers int) error {
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(r)
 	if err != nil {
-		return fmt.Errorf("setting up the controller of stages: %w", err)
+		return fmt.Errorf("setting up the stage controller: %w", err)
 	}
 	return nil
 }
