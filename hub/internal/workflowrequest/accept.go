@@ -67,7 +67,7 @@ func chooseTargets(spec corev1alpha1.WorkflowRequestSpec, works []dispatch.Work)
 		return nil, fmt.Errorf("the chosen clusters have no Component %s of Application %s", strings.Join(sets.List(unknown), ", "), spec.Application)
 	}
 	if unknown := clusters.Difference(foundClusters); len(unknown) > 0 {
-		return nil, fmt.Errorf("nothing of Application %s that the request is for is on %s", spec.Application, strings.Join(sets.List(unknown), ", "))
+		return nil, fmt.Errorf("no requested Component of Application %s is on %s", spec.Application, strings.Join(sets.List(unknown), ", "))
 	}
 	slices.SortFunc(healthy, compareTargets)
 	for _, target := range healthy {

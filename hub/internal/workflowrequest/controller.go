@@ -66,7 +66,7 @@ func Setup(mgr ctrl.Manager, dispatcher *ocm.Dispatcher, keyChanges <-chan event
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(r)
 	if err != nil {
-		return fmt.Errorf("setting up the controller of WorkflowRequests: %w", err)
+		return fmt.Errorf("setting up the WorkflowRequest controller: %w", err)
 	}
 	return nil
 }
