@@ -77,7 +77,7 @@ func (k *Keeper) Setup(mgr ctrl.Manager) error {
 			return reconcile.Result{}, k.reload(ctx, secrets)
 		}))
 	if err != nil {
-		return fmt.Errorf("setting up the controller of the signing keys: %w", err)
+		return fmt.Errorf("setting up the signing key controller: %w", err)
 	}
 	return nil
 }

@@ -69,7 +69,7 @@ func create(ctx context.Context, hubClient client.Writer, name types.NamespacedN
 		ObjectMeta: metav1.ObjectMeta{Namespace: name.Namespace, Name: name.Name}, Data: map[string][]byte{entry: ring.Encode()},
 	})
 	if client.IgnoreAlreadyExists(err) != nil { // if another replica was first, its keys win
-		return fmt.Errorf("keeping the signing keys in Secret %s: %w", name, err)
+		return fmt.Errorf("storing the signing keys in Secret %s: %w", name, err)
 	}
 	return nil
 }
