@@ -51,7 +51,7 @@ func (w *Writer[T]) Latest(cached T) T {
 func (w *Writer[T]) IsCurrent(ctx context.Context, hubReader client.Reader, object T) (bool, error) {
 	live := object.DeepCopyObject().(T)
 	if err := hubReader.Get(ctx, client.ObjectKeyFromObject(object), live); err != nil {
-		return false, fmt.Errorf("reading %s %s before clusters lose it: %w", w.kind, client.ObjectKeyFromObject(object), err)
+		return false, fmt.Errorf("reading %s %s before removing it from clusters: %w", w.kind, client.ObjectKeyFromObject(object), err)
 	}
 	return live.GetUID() == object.GetUID() && live.GetGeneration() == object.GetGeneration(), nil
 }
