@@ -27,7 +27,8 @@ import (
 // maxResults bounds the results of functions that are stored with contents, in bytes.
 const maxResults = 64 << 10
 
-// hashLength is what is left of the 253 characters of a name after the longest one of a revision, which has 230, and a dot. Each has 5 bits.
+// hashLength is what remains of a 253-character name after the longest revision name (230) and a dot. Each character
+// encodes 5 bits.
 const hashLength = 22
 
 // maxRecent bounds the contents that are kept in memory, in bytes.
@@ -48,7 +49,7 @@ type contents struct {
 	recent *bytecache.Cache[recentKey, content.Files]
 
 	mutex sync.Mutex
-	// used is when contents were last asked for, new or old. A status is about to name them.
+	// used records when contents were last stored, even if they already existed. A status is about to reference them.
 	used map[client.ObjectKey]time.Time
 }
 
@@ -78,40 +79,40 @@ func (c *contents) store(ctx context.Context, head *v1alpha1.PackageRevisionReso
 	}
 	for _, object := range objects {
 		if err := c.create(ctx, object); err != nil && (object == head || !apierrors.IsAlreadyExists(err)) {
-			return refusal(err, head.Name)
+			return storeError(err, head.Name)
 		}
 	}
 	return nil
 }
 
-// create stores contents, unless they are there.
-func (c *contents) create(ctx context.Context, made *v1alpha1.PackageRevisionResources) error {
+// create creates an object and marks it as recently used.
+func (c *contents) create(ctx context.Context, object *v1alpha1.PackageRevisionResources) error {
 	c.mutex.Lock()
 	if c.used == nil {
 		c.used = map[client.ObjectKey]time.Time{}
 	}
-	c.used[client.ObjectKeyFromObject(made)] = time.Now()
+	c.used[client.ObjectKeyFromObject(object)] = time.Now()
 	c.mutex.Unlock()
-	return c.hubClient.Create(ctx, made, contentstore.Strict)
+	return c.hubClient.Create(ctx, object, contentstore.Strict)
 }
 
-// forget drops what was used before a time. By then, a status names it.
+// forget drops the usage records before a time. By then, a status references their contents.
 func (c *contents) forget(before time.Time) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	maps.DeleteFunc(c.used, func(_ client.ObjectKey, at time.Time) bool { return at.Before(before) })
 }
 
-// deleteUnneeded deletes contents that no status names, unless that was just to change.
-func (c *contents) deleteUnneeded(ctx context.Context, one *metav1.PartialObjectMetadata) error {
+// deleteUnneeded deletes unreferenced contents, unless they were recently used.
+func (c *contents) deleteUnneeded(ctx context.Context, object *metav1.PartialObjectMetadata) error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if _, isUsed := c.used[client.ObjectKeyFromObject(one)]; isUsed {
+	if _, isUsed := c.used[client.ObjectKeyFromObject(object)]; isUsed {
 		return nil
 	}
-	unneeded := &v1alpha1.PackageRevisionResources{ObjectMeta: metav1.ObjectMeta{Namespace: one.Namespace, Name: one.Name}}
-	if err := c.hubClient.Delete(ctx, unneeded, client.Preconditions{UID: &one.UID}); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("deleting the contents %s/%s: %w", one.Namespace, one.Name, err)
+	unneeded := &v1alpha1.PackageRevisionResources{ObjectMeta: metav1.ObjectMeta{Namespace: object.Namespace, Name: object.Name}}
+	if err := c.hubClient.Delete(ctx, unneeded, client.Preconditions{UID: &object.UID}); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("deleting the contents %s/%s: %w", object.Namespace, object.Name, err)
 	}
 	return nil
 }
@@ -142,52 +143,52 @@ func (c *contents) getPublished(ctx context.Context, revision *v1alpha1.PackageR
 	return files, err
 }
 
-// Put implements engine.Store. The name contains the revision's UID, so that what is left of a deleted revision with the same name is not
-// taken for the contents of this one. An approval names it, so that its hash is as long as a name can have.
+// Put implements engine.Store. The name hashes the revision's UID, so that leftovers of a deleted revision with the
+// same name are not reused. Approvals reference the name, so the hash is as long as a name allows.
 func (c *contents) Put(ctx context.Context, revision *v1alpha1.PackageRevision, files content.Files, status *v1alpha1.RenderStatus) (string, error) {
 	hash := sha256.Sum256([]byte(string(revision.UID) + files.Hash()))
-	made := newContents(revision, revision.Name+"."+strings.ToLower(base32.HexEncoding.EncodeToString(hash[:]))[:hashLength])
+	object := newContents(revision, revision.Name+"."+strings.ToLower(base32.HexEncoding.EncodeToString(hash[:]))[:hashLength])
 	if status != nil {
-		made.Spec.RenderStatus = shorten(status, maxResults)
+		object.Spec.RenderStatus = shorten(status, maxResults)
 	}
-	err := c.store(ctx, made, files)
+	err := c.store(ctx, object, files)
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return "", err
 	}
-	if err == nil && made.Spec.Chunks == nil {
-		c.remember(recentKey{ObjectKey: client.ObjectKeyFromObject(made)}, files)
+	if err == nil && object.Spec.Chunks == nil {
+		c.remember(recentKey{ObjectKey: client.ObjectKeyFromObject(object)}, files)
 	}
-	return made.Name, nil
+	return object.Name, nil
 }
 
 // PutPublished implements engine.Store. Creating the object is what claims the number.
 func (c *contents) PutPublished(ctx context.Context, revision *v1alpha1.PackageRevision, files content.Files) (string, error) {
-	made := newContents(revision, publishedName(revision))
-	err := c.store(ctx, made, files)
+	object := newContents(revision, publishedName(revision))
+	err := c.store(ctx, object, files)
 	if apierrors.IsAlreadyExists(err) {
 		found := &v1alpha1.PackageRevisionResources{}
-		if err := c.hubReader.Get(ctx, client.ObjectKeyFromObject(made), found); err != nil {
-			return "", task.Retriable(fmt.Errorf("reading the contents %s: %w", made.Name, err))
+		if err := c.hubReader.Get(ctx, client.ObjectKeyFromObject(object), found); err != nil {
+			return "", task.Retriable(fmt.Errorf("reading the contents %s: %w", object.Name, err))
 		}
 		if !metav1.IsControlledBy(found, revision) {
 			return "", engine.ErrNumberTaken
 		}
-		return made.Name, nil
+		return object.Name, nil
 	}
 	if err != nil {
 		return "", err
 	}
-	return made.Name, nil
+	return object.Name, nil
 }
 
-// Delete implements engine.Store. Contents that are gone already are no error.
+// Delete implements engine.Store. It ignores contents that are already gone.
 func (c *contents) Delete(ctx context.Context, namespace, name string) error {
 	chunks, err := c.chunksOf(ctx, client.ObjectKey{Namespace: namespace, Name: name})
 	if err != nil {
 		return err
 	}
-	for _, one := range append([]string{name}, chunks...) { // the head first, so that contents that exist are complete
-		old := &v1alpha1.PackageRevisionResources{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: one}}
+	for _, objectName := range append([]string{name}, chunks...) { // the head first, so that contents that exist are complete
+		old := &v1alpha1.PackageRevisionResources{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: objectName}}
 		if err := client.IgnoreNotFound(c.hubClient.Delete(ctx, old)); err != nil {
 			return fmt.Errorf("deleting the contents %s: %w", name, err)
 		}
@@ -207,7 +208,7 @@ func (c *contents) chunksOf(ctx context.Context, key client.ObjectKey) ([]string
 	return contentstore.ChunkNames(head), nil
 }
 
-// publishedName is <repository>.<package>.v<number>, or ends with the version.
+// publishedName returns <repository>.<package>.v<number>, or the same with a version in place of the number.
 func publishedName(revision *v1alpha1.PackageRevision) string {
 	label := strings.ToLower(strings.ReplaceAll(labelOf(revision), "+", "-"))
 	return revision.Spec.Repository + "." + strings.ReplaceAll(revision.Spec.PackageName, "/", ".") + "." + label
@@ -222,8 +223,8 @@ func newContents(revision *v1alpha1.PackageRevision, name string) *v1alpha1.Pack
 	}
 }
 
-// refusal tells errors that can pass from those that the contents themselves cause.
-func refusal(err error, name string) error {
+// storeError wraps an error, and marks it retriable unless the contents themselves caused it.
+func storeError(err error, name string) error {
 	err = fmt.Errorf("storing the contents %s: %w", name, err)
 	if apierrors.IsInvalid(err) || apierrors.IsRequestEntityTooLargeError(err) {
 		return err

@@ -22,7 +22,7 @@ func settings(key, value string) string {
 	return "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  " + key + ": " + value + "\n"
 }
 
-// push gives a draft other contents, as a client with kubectl does.
+// push replaces the contents of a draft, as a kubectl user would.
 func (t *team) push(revision *v1alpha1.PackageRevision, files content.Files) {
 	t.Helper()
 	pushed := &v1alpha1.PackageRevisionResources{ObjectMeta: t.named("")}
@@ -31,19 +31,19 @@ func (t *team) push(revision *v1alpha1.PackageRevision, files content.Files) {
 	testkit.Must(t, t.change(t.alice, revision, func(spec *v1alpha1.PackageRevisionSpec) { spec.Resources = pushed.Name }))
 }
 
-func (t *team) gone(name string) {
+func (t *team) awaitDeleted(name string) {
 	t.Helper()
-	if left := testkit.Await(patience, func() string {
+	if problem := testkit.Await(timeout, func() string {
 		if err := t.admin.Get(t.Context(), client.ObjectKey{Namespace: t.namespace, Name: name}, &v1alpha1.PackageRevisionResources{}); !apierrors.IsNotFound(err) {
 			return "the contents " + name + " stay"
 		}
 		return ""
-	}); left != "" {
-		t.Error(left)
+	}); problem != "" {
+		t.Error(problem)
 	}
 }
 
-func TestRow32And35WhatIsPushedIsRendered(t *testing.T) {
+func TestPushedContentsAreRendered(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
 	web := team.draft("first", initTask())
 	testkit.Must(team, team.alice.Create(t.Context(), web))
@@ -54,29 +54,29 @@ func TestRow32And35WhatIsPushedIsRendered(t *testing.T) {
 	if text := team.files(web)["a.yaml"]; !strings.Contains(text, "namespace: shop") {
 		t.Errorf("it is not rendered:\n%s", text)
 	}
-	team.gone(web.Spec.Resources)
+	team.awaitDeleted(web.Spec.Resources)
 	good := web.Status.Resources
 
 	broken := content.Files{"Kptfile": kptfile("web", "pipeline:\n  mutators:\n  - image: example.com/missing:v1\n"), "a.yaml": settings("a", "c")}
 	team.push(web, broken)
 	team.await(web, fails(condition.ReasonTaskFailed, "example.com/missing:v1"))
 	if web.Status.Resources != good || web.Status.RenderStatus == nil || web.Status.RenderStatus.Result.ExitCode != 1 {
-		t.Errorf("row 34: the contents of before must stay, with the error beside them: %+v", web.Status)
+		t.Errorf("want the previous contents and a render error: %+v", web.Status)
 	}
 	testkit.Must(team, team.change(team.alice, web, func(spec *v1alpha1.PackageRevisionSpec) { spec.OnRenderFailure = v1alpha1.RenderFailureKeep }))
 	team.await(web, fails(condition.ReasonRenderFailed, "example.com/missing:v1"))
 	if diff := cmp.Diff(broken, team.files(web)); diff != "" {
-		t.Errorf("row 35: it is not kept as it was pushed:\n%s", diff)
+		t.Errorf("the pushed files were not kept:\n%s", diff)
 	}
 	if err := team.change(team.alice, web, propose("alice")); err == nil {
 		t.Error("a package that cannot be rendered was proposed")
 	}
 
-	// Back to what was there before.
+	// Restore the previous contents.
 	testkit.Must(team, team.change(team.alice, web, func(spec *v1alpha1.PackageRevisionSpec) { spec.Resources = good }))
 	team.await(web, ready)
 	if web.Status.Resources != good || len(web.Status.History) != 3 {
-		t.Errorf("it went to %s, with the history %v", web.Status.Resources, web.Status.History)
+		t.Errorf("got contents %s and history %v", web.Status.Resources, web.Status.History)
 	}
 }
 
@@ -107,12 +107,12 @@ func TestPackagesDoNotOverlap(t *testing.T) {
 		testkit.Must(team, team.alice.Create(t.Context(), other))
 		team.await(other, fails(condition.ReasonTaskFailed, "package "+name+" overlaps with package apps/web"))
 	}
-	beside := named("apps/web-2")
-	testkit.Must(team, team.alice.Create(t.Context(), beside))
-	team.await(beside, ready)
+	sibling := named("apps/web-2")
+	testkit.Must(team, team.alice.Create(t.Context(), sibling))
+	team.await(sibling, ready)
 }
 
-// Objects that no cluster would take can be kept, and not proposed.
+// A draft can store invalid objects, but cannot be proposed.
 func TestInvalidObjectsCannotBeProposed(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
 	web := team.draft("first", initTask())
@@ -128,8 +128,8 @@ func TestInvalidObjectsCannotBeProposed(t *testing.T) {
 	team.await(web, ready)
 }
 
-// A package is cloned, changed, upgraded with a conflict, which the task then decides, and published again.
-func TestAPackageIsUpgraded(t *testing.T) {
+// A package is cloned, edited and upgraded with a conflict, which the task's conflict strategy then resolves.
+func TestUpgradeWithConflict(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
 	testkit.Must(team, team.admin.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: team.named("deployments"), Spec: v1alpha1.RepositorySpec{Deployment: true}}))
 	upstream := team.draft("first", initTask())
@@ -152,7 +152,7 @@ func TestAPackageIsUpgraded(t *testing.T) {
 	team.publish(shop)
 	team.await(upstream, func(revision *v1alpha1.PackageRevision) string {
 		if revision.Status.Downstreams != 1 {
-			return "it does not know who needs it"
+			return "status.downstreams is not 1"
 		}
 		return ""
 	})
@@ -169,7 +169,7 @@ func TestAPackageIsUpgraded(t *testing.T) {
 	team.publish(second)
 	team.await(upstream, func(revision *v1alpha1.PackageRevision) string {
 		if _, labeled := revision.Labels[v1alpha1.LatestRevisionLabel]; labeled {
-			return "it has the label of the latest revision still"
+			return "it still has the latest-revision label"
 		}
 		return ""
 	})
@@ -202,8 +202,8 @@ func cloneOf(name string) v1alpha1.Task {
 	}}
 }
 
-// A revision waits for what its tasks name, and goes on when that is there.
-func TestARevisionWaitsForItsUpstream(t *testing.T) {
+// A revision waits for the objects that its tasks reference, and continues once they exist.
+func TestRevisionWaitsForUpstream(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
 	shop := &v1alpha1.PackageRevision{ObjectMeta: team.named("deployments.shop.first"), Spec: v1alpha1.PackageRevisionSpec{
 		Repository: "deployments", PackageName: "shop", WorkspaceName: "first", Tasks: []v1alpha1.Task{cloneOf("blueprints.web.first")},
@@ -219,8 +219,8 @@ func TestARevisionWaitsForItsUpstream(t *testing.T) {
 	team.await(shop, ready)
 }
 
-// Two revisions of a package that are approved at the same moment get two numbers.
-func TestNumbersAreGivenOnce(t *testing.T) {
+// Concurrently approved revisions get distinct, consecutive numbers.
+func TestRevisionNumbersAreUnique(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
 	numbers := map[int64]string{}
 	var revisions []*v1alpha1.PackageRevision

@@ -27,36 +27,36 @@ type Reconciler struct {
 	now       func() time.Time
 }
 
-// Reconcile takes the next step of one revision and writes its status. The status is what counts: contents that it does not name do not
-// exist, so that a step that ends in between leaves nothing half-made.
+// Reconcile runs the next step of one revision and writes its status. The status write commits the step: contents that
+// the status does not reference are ignored, so an interrupted step leaves no partial result.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	revision := &v1alpha1.PackageRevision{}
 	if err := r.hubClient.Get(ctx, request.NamespacedName, revision); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 	if revision = r.written.Of(revision); !revision.DeletionTimestamp.IsZero() {
-		return ctrl.Result{}, r.release(ctx, revision)
+		return ctrl.Result{}, r.finalize(ctx, revision)
 	}
 	next := revision.DeepCopy()
-	failure := r.take(ctx, next, due(revision))
+	failure := r.runStep(ctx, next, nextStep(revision))
 	if ctx.Err() != nil {
 		return ctrl.Result{}, ctx.Err()
 	}
-	if reason := refusalOf(revision, failure); reason != "" { // the change of the spec leads to the next reconcile
+	if reason := refusalOf(revision, failure); reason != "" { // the spec change triggers the next reconcile
 		return owner.RequeueOnConflict(approval.Withdraw(ctx, r.hubClient, revision, condition.Message(reason)))
 	}
-	judge(next, failure)
-	if err := r.compare(ctx, next); err != nil {
+	setConditions(next, failure)
+	if err := r.updateRelations(ctx, next); err != nil {
 		return ctrl.Result{}, err
 	}
 	if err := r.write(ctx, revision, next); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
-	return ctrl.Result{RequeueAfter: r.wait(next)}, r.removeOld(ctx, revision, next)
+	return ctrl.Result{RequeueAfter: r.requeueAfter(next)}, r.removeOld(ctx, revision, next)
 }
 
-// take carries out one step and notes in the status what came of it.
-func (r *Reconciler) take(ctx context.Context, revision *v1alpha1.PackageRevision, next step) error {
+// runStep runs one step and records its result in the status.
+func (r *Reconciler) runStep(ctx context.Context, revision *v1alpha1.PackageRevision, next step) error {
 	if err := checkHistory(revision); err != nil {
 		return err
 	}
@@ -69,7 +69,7 @@ func (r *Reconciler) take(ctx context.Context, revision *v1alpha1.PackageRevisio
 		if status.Unusable == "" {
 			return nil
 		}
-		unusable, err := r.engine.CheckAgain(ctx, revision) // who uses it may have changed
+		unusable, err := r.engine.CheckAgain(ctx, revision) // the package's consumers may have changed
 		if err == nil {
 			status.Unusable = condition.Message(unusable)
 		}
@@ -99,26 +99,26 @@ func (r *Reconciler) changeContents(ctx context.Context, revision *v1alpha1.Pack
 	if err != nil {
 		return err
 	}
-	var outcome *engine.Outcome
+	var result *engine.Outcome
 	status, spec, cause := &revision.Status, revision.Spec, causeOf(revision.Spec.Tasks)
 	switch next {
 	case stepCreate:
 		if err := r.checkNew(ctx, repository, revision); err != nil {
 			return err
 		}
-		outcome, err = r.engine.CreatePackageRevision(ctx, repository, revision)
+		result, err = r.engine.CreatePackageRevision(ctx, repository, revision)
 	case stepTasks:
-		outcome, err = r.engine.UpdatePackageRevision(ctx, repository, revision)
+		result, err = r.engine.UpdatePackageRevision(ctx, repository, revision)
 	default:
 		cause = "push"
-		outcome, err = r.engine.UpdatePackageResources(ctx, revision)
+		result, err = r.engine.UpdatePackageResources(ctx, revision)
 	}
-	noteReport(status, outcome, err)
+	recordReport(status, result, err)
 	if err != nil {
 		return err
 	}
-	noteContents(status, outcome, cause, r.now())
-	noteMergeWarnings(status, outcome.Render)
+	recordContents(status, result, cause, r.now())
+	recordMergeWarnings(status, result.Render)
 	if next == stepResources {
 		status.Pushed = spec.Resources
 	} else {

@@ -1,6 +1,6 @@
-// Package packages has the controllers of the hub's packages of configuration.
+// Package packages has the controllers for PackageRevisions and Repositories.
 //
-// controller.go reconciles PackageRevisions: due.go says which step is next, the engine takes it, and status.go says what came of it.
-// contents.go keeps the files of packages in the cluster, source.go finds the packages that tasks name, hub/internal/history what these
-// have from their upstream, and related.go the revisions that a change concerns.
+// Start at Reconciler.Reconcile in controller.go: step.go picks the next step, package engine runs it, and status.go
+// records the result. contents.go stores package files in the cluster, source.go resolves the packages that tasks
+// reference, related.go indexes revisions, and repository.go discovers revisions in git.
 package packages

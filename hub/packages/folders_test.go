@@ -52,7 +52,7 @@ func TestChunkedPackageRoundTrip(t *testing.T) {
 	web, err = hub.Publish(t.Context(), web)
 	testkit.Must(team, err)
 	for _, name := range draftChunks {
-		team.gone(name)
+		team.awaitDeleted(name)
 	}
 
 	dir := t.TempDir()
@@ -94,7 +94,7 @@ func TestBrokenKustomizationIsReported(t *testing.T) {
 	team.await(web, fails(condition.ReasonInvalidObject, "gone.yaml is not in the package"))
 }
 
-func TestValidationAgreesWithTheAPIServer(t *testing.T) {
+func TestValidationMatchesAPIServer(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
 	workload := func(kind, spec, container string) string {
 		return "apiVersion: apps/v1, kind: " + kind + ", spec: {" + spec + "selector: {matchLabels: {a: b}}, " +

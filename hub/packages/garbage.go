@@ -16,17 +16,17 @@ import (
 )
 
 const (
-	// collectAfter is how long after its start a hub looks for contents that an earlier one has left. By then it has gone on with what that one
-	// began. What is younger than that is never deleted.
+	// collectAfter is the delay before the first collection, which lets the hub resume its predecessor's work. It is
+	// also the minimum age of collected contents.
 	collectAfter = 10 * time.Minute
-	// collectEvery is how often it looks again. Each of them can have a MiB.
+	// collectEvery is the collection interval. Each object can hold a MiB.
 	collectEvery = 30 * time.Minute
 	// collectPage is how many contents are listed at a time.
 	collectPage = 500
 )
 
-// collector deletes contents that no revision names. A hub leaves some if it is killed between two writes, and people if they push files that are refused,
-// or change their minds.
+// collector deletes contents that no revision references. They are left behind by a hub that is killed between two
+// writes, and by rejected or abandoned pushes.
 type collector struct {
 	*contents
 	after, every time.Duration
@@ -46,7 +46,7 @@ func (c *collector) Start(ctx context.Context) error {
 	}
 }
 
-// collect deletes what was created before a time and is not needed.
+// collect deletes the unreferenced contents that were created before a time.
 func (c *collector) collect(ctx context.Context, before time.Time) error {
 	c.forget(before)
 	stored := &metav1.PartialObjectMetadataList{}
@@ -55,8 +55,8 @@ func (c *collector) collect(ctx context.Context, before time.Time) error {
 		if err := c.hubReader.List(ctx, stored, client.Limit(collectPage), client.Continue(stored.Continue)); err != nil {
 			return fmt.Errorf("listing contents: %w", err)
 		}
-		unneeded := slices.DeleteFunc(stored.Items, func(one metav1.PartialObjectMetadata) bool { return one.CreationTimestamp.After(before) })
-		for _, revisions := range []client.Reader{c.hubClient, c.hubReader} { // the cache can be behind, and often has nothing to ask the API server about
+		unneeded := slices.DeleteFunc(stored.Items, func(object metav1.PartialObjectMetadata) bool { return object.CreationTimestamp.After(before) })
+		for _, revisions := range []client.Reader{c.hubClient, c.hubReader} { // the cache usually rules out all candidates; confirm the rest live
 			if len(unneeded) == 0 {
 				break
 			}
@@ -67,7 +67,7 @@ func (c *collector) collect(ctx context.Context, before time.Time) error {
 			if err != nil {
 				return err
 			}
-			unneeded = slices.DeleteFunc(unneeded, func(one metav1.PartialObjectMetadata) bool { return needed[client.ObjectKeyFromObject(&one)] })
+			unneeded = slices.DeleteFunc(unneeded, func(object metav1.PartialObjectMetadata) bool { return needed[client.ObjectKeyFromObject(&object)] })
 		}
 		for i := range unneeded {
 			if err := c.deleteUnneeded(ctx, &unneeded[i]); err != nil {

@@ -26,7 +26,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-func TestContentsThatNobodyNeedsGo(t *testing.T) {
+func TestCollectDeletesUnreferencedContents(t *testing.T) {
 	scheme := runtime.NewScheme()
 	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
 		t.Fatal(err)
@@ -52,22 +52,22 @@ func TestContentsThatNobodyNeedsGo(t *testing.T) {
 	if err := (&collector{contents: &contents{hubClient: hubClient, hubReader: hubClient}}).collect(t.Context(), start.Add(time.Minute)); err != nil {
 		t.Fatal(err)
 	}
-	left := &v1alpha1.PackageRevisionResourcesList{}
-	if err := hubClient.List(t.Context(), left, client.InNamespace("team")); err != nil {
+	remaining := &v1alpha1.PackageRevisionResourcesList{}
+	if err := hubClient.List(t.Context(), remaining, client.InNamespace("team")); err != nil {
 		t.Fatal(err)
 	}
 	var names []string
-	for _, one := range left.Items {
-		names = append(names, one.Name)
+	for _, item := range remaining.Items {
+		names = append(names, item.Name)
 	}
 	slices.Sort(names)
 	if diff := cmp.Diff([]string{"blueprints.web.v3", "earlier", "new", "present", "push-next"}, names); diff != "" {
-		t.Errorf("what is left (-want +got):\n%s", diff)
+		t.Errorf("remaining contents (-want +got):\n%s", diff)
 	}
 }
 
-// Contents that are old can be needed again: a person names them, which the cache has not heard of, or a hub that was killed goes on.
-func TestContentsThatAreNeededAgainStay(t *testing.T) {
+// Old contents can be needed again: a user references them while the cache is stale, or a restarted hub resumes a step.
+func TestCollectKeepsReusedContents(t *testing.T) {
 	draft := &v1alpha1.PackageRevision{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "blueprints.web.main", UID: "1"}}
 	earlier := newHub(t, draft)
 	hubClient := newHub(t, draft)
@@ -82,10 +82,10 @@ func TestContentsThatAreNeededAgainStay(t *testing.T) {
 	if err := errors.Join(hubClient.Create(t.Context(), pushed), hubClient.Update(t.Context(), named)); err != nil {
 		t.Fatal(err)
 	}
-	behind := interceptor.NewClient(hubClient, interceptor.Funcs{List: func(ctx context.Context, _ client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
+	stale := interceptor.NewClient(hubClient, interceptor.Funcs{List: func(ctx context.Context, _ client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
 		return earlier.List(ctx, list, options...)
 	}})
-	next := &contents{hubClient: behind, hubReader: hubClient} // of the next process
+	next := &contents{hubClient: stale, hubReader: hubClient} // after a restart
 	if again, err := next.Put(t.Context(), draft, files, nil); err != nil || again != name {
 		t.Fatalf("got %s, want %s: %v", again, name, err)
 	}
@@ -99,13 +99,13 @@ func TestContentsThatAreNeededAgainStay(t *testing.T) {
 	}
 }
 
-// What people leave while the hub runs goes as well.
-func TestContentsAreCollectedAgainAndAgain(t *testing.T) {
+// Contents that are abandoned while the hub runs are collected too.
+func TestCollectRunsPeriodically(t *testing.T) {
 	hubClient := newHub(t)
 	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
+	done := make(chan error, 1)
 	go func() {
-		ended <- (&collector{contents: &contents{hubClient: hubClient, hubReader: hubClient}, after: time.Millisecond, every: time.Millisecond}).Start(ctx)
+		done <- (&collector{contents: &contents{hubClient: hubClient, hubReader: hubClient}, after: time.Millisecond, every: time.Millisecond}).Start(ctx)
 	}()
 	for range 2 {
 		pushed := &v1alpha1.PackageRevisionResources{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "push-refused"}}
@@ -114,19 +114,19 @@ func TestContentsAreCollectedAgainAndAgain(t *testing.T) {
 		}
 		testkit.Eventually(t, time.Minute, func() string {
 			if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(pushed), pushed); !apierrors.IsNotFound(err) {
-				return "what was refused stays"
+				return "the rejected push still exists"
 			}
 			return ""
 		})
 	}
 	cancel()
-	if err := <-ended; err != nil {
+	if err := <-done; err != nil {
 		t.Error(err)
 	}
 }
 
-// An approval names contents. Nobody can make others that have the same name: that would take some 2^55 tries.
-func TestNobodyMakesOtherContentsOfTheSameName(t *testing.T) {
+// An approval references contents by name. Finding a collision must take about 2^55 attempts.
+func TestContentNamesResistCollisions(t *testing.T) {
 	const longest = 63 + 1 + 120 + 1 + 45 // repository, package and workspace
 	draft := &v1alpha1.PackageRevision{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: strings.Repeat("a", longest), UID: "1"}}
 	hubClient := newHub(t, draft)
@@ -141,7 +141,7 @@ func TestNobodyMakesOtherContentsOfTheSameName(t *testing.T) {
 	}
 }
 
-func TestChunksAreCollectedUnlessNeededContentsListThem(t *testing.T) {
+func TestCollectKeepsReferencedChunks(t *testing.T) {
 	draft := &v1alpha1.PackageRevision{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "blueprints.web.main"}, Status: v1alpha1.PackageRevisionStatus{Resources: "needed"},
 	}
@@ -167,17 +167,17 @@ func TestChunksAreCollectedUnlessNeededContentsListThem(t *testing.T) {
 			}
 		}
 	}
-	hubClient, left := newHub(t, stored...), &v1alpha1.PackageRevisionResourcesList{}
+	hubClient, remaining := newHub(t, stored...), &v1alpha1.PackageRevisionResourcesList{}
 	collect := (&collector{contents: &contents{hubClient: hubClient, hubReader: hubClient}}).collect
-	if err := errors.Join(collect(t.Context(), time.Now()), hubClient.List(t.Context(), left)); err != nil {
+	if err := errors.Join(collect(t.Context(), time.Now()), hubClient.List(t.Context(), remaining)); err != nil {
 		t.Fatal(err)
 	}
 	var got []string
-	for _, one := range left.Items {
-		got = append(got, one.Name)
+	for _, item := range remaining.Items {
+		got = append(got, item.Name)
 	}
 	if diff := cmp.Diff(slices.Sorted(slices.Values(want)), slices.Sorted(slices.Values(got))); diff != "" {
-		t.Errorf("what is left (-want +got):\n%s", diff)
+		t.Errorf("remaining contents (-want +got):\n%s", diff)
 	}
 }
 

@@ -22,7 +22,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// newGitTeam has a Repository in git, which asks for a password.
+// newGitTeam returns a team with a password-protected git Repository.
 func newGitTeam(t *testing.T) (*team, *gitserver.Server) {
 	server, err := gitserver.Start(t.Context(), t.TempDir(), "alice", "secret")
 	if err != nil {
@@ -55,15 +55,15 @@ func (t *team) allow(password string) {
 	}))
 }
 
-// awaitRepository waits until the condition Ready of the Repository says this.
+// awaitRepository waits until the Repository's Ready condition has the given status and message.
 func (t *team) awaitRepository(status metav1.ConditionStatus, message string) *v1alpha1.Repository {
 	t.Helper()
 	repository := &v1alpha1.Repository{ObjectMeta: t.named("blueprints")}
-	if last := testkit.Await(patience, func() string {
+	if last := testkit.Await(timeout, func() string {
 		testkit.Must(t, t.admin.Get(t.Context(), client.ObjectKeyFromObject(repository), repository))
 		ready := meta.FindStatusCondition(repository.Status.Conditions, condition.Ready)
 		if ready == nil || ready.Status != status || !strings.Contains(ready.Message, message) {
-			return "it does not say " + message
+			return "Ready does not report " + message
 		}
 		return ""
 	}); last != "" {
@@ -72,15 +72,15 @@ func (t *team) awaitRepository(status metav1.ConditionStatus, message string) *v
 	return repository
 }
 
-// imported waits until the hub has found a revision in git, and something holds for it.
-func (t *team) imported(workspace string, missing func(*v1alpha1.PackageRevision) string) *v1alpha1.PackageRevision {
+// imported waits until the hub has imported a revision from git and check returns "".
+func (t *team) imported(workspace string, check func(*v1alpha1.PackageRevision) string) *v1alpha1.PackageRevision {
 	t.Helper()
 	found := t.draft(workspace)
-	if last := testkit.Await(patience, func() string {
+	if last := testkit.Await(timeout, func() string {
 		if err := t.admin.Get(t.Context(), client.ObjectKeyFromObject(found), found); err != nil {
 			return err.Error()
 		}
-		return missing(found)
+		return check(found)
 	}); last != "" {
 		t.Fatalf("%s: %s\n%+v", found.Name, last, found.Status)
 	}
@@ -103,7 +103,7 @@ func TestPackagesArePublishedInGit(t *testing.T) {
 		t.Errorf("git has %s: %v", out, err)
 	}
 
-	// Somebody else publishes the next one, with an annotated tag.
+	// Another writer publishes the next revision, with an annotated tag.
 	remotes, err := git.NewRemotes(t.TempDir(), true)
 	testkit.Must(team, err)
 	remote, err := remotes.Get(team.awaitRepository(metav1.ConditionTrue, "").Spec.Git.Repo, git.Credentials{Username: "alice", Password: "secret"})
@@ -117,7 +117,7 @@ func TestPackagesArePublishedInGit(t *testing.T) {
 	testkit.Must(team, err)
 	found := team.imported("v2", ready)
 	if found.Status.Revision != 2 || team.files(found)["a.yaml"] != settings("a", "b") || found.Status.SelfLock.Git.Commit != commit {
-		t.Errorf("it came in as %+v", found.Status)
+		t.Errorf("imported status = %+v", found.Status)
 	}
 
 	// The next number is free in git too.
@@ -133,11 +133,11 @@ func TestPackagesArePublishedInGit(t *testing.T) {
 	testkit.Must(team, err)
 	team.awaitRepository(metav1.ConditionTrue, "tags that were moved since they were published, which changes nothing here: packages/web/v1")
 
-	// What is deleted here does not come back from git.
+	// A deleted revision is not imported again.
 	testkit.Must(team, team.change(team.alice, found, to(v1alpha1.DeletionProposed)))
 	team.await(found, ready)
 	testkit.Must(team, team.bob.Delete(t.Context(), found))
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, timeout, func() string {
 		if err := team.admin.Get(t.Context(), client.ObjectKeyFromObject(found), found); !apierrors.IsNotFound(err) {
 			return "the deleted revision stays"
 		}
@@ -148,8 +148,9 @@ func TestPackagesArePublishedInGit(t *testing.T) {
 	}
 }
 
-// A package is cloned from git. A repository that cannot be read says why, and the others go on.
-func TestOneBrokenRepositoryDisturbsNoOther(t *testing.T) {
+// An unreadable repository reports the reason without affecting others, and a clone from it resumes once the
+// credentials are fixed.
+func TestBrokenRepositoryIsIsolated(t *testing.T) {
 	team, server := newGitTeam(t)
 	team.allow("wrong")
 	broken := team.awaitRepository(metav1.ConditionFalse, "refuses the credentials")
@@ -178,7 +179,7 @@ func TestOneBrokenRepositoryDisturbsNoOther(t *testing.T) {
 	testkit.Must(team, team.admin.Patch(t.Context(), secret, client.RawPatch("application/merge-patch+json", []byte(`{"stringData": {"password": "secret"}}`))))
 	team.await(clone, ready)
 	if lock := clone.Status.UpstreamLock; lock == nil || lock.Git.Commit != commit || !strings.Contains(team.files(clone)["Kptfile"], "commit: "+commit) {
-		t.Errorf("row 13: it comes from %+v", lock)
+		t.Errorf("upstream lock = %+v", lock)
 	}
 	team.awaitRepository(metav1.ConditionTrue, "")
 	if _, err := server.Git(t.Context(), "blueprints", "fsck", "--strict"); err != nil {
@@ -186,8 +187,8 @@ func TestOneBrokenRepositoryDisturbsNoOther(t *testing.T) {
 	}
 }
 
-// Branches and tags can move: what is missing there can still come.
-func TestWhatIsMendedInGitIsReadAgain(t *testing.T) {
+// Branches and tags can move, so a missing folder can still appear.
+func TestMovedReferencesAreReread(t *testing.T) {
 	team, server := newGitTeam(t)
 	team.allow("secret")
 	url := team.awaitRepository(metav1.ConditionTrue, "").Spec.Git.Repo
@@ -218,13 +219,13 @@ func TestWhatIsMendedInGitIsReadAgain(t *testing.T) {
 	_, err = server.Git(t.Context(), "blueprints", "tag", "-f", "packages/web/v4", commit)
 	testkit.Must(team, err)
 	if found := team.imported("v4", ready); found.Status.Revision != 4 || found.Status.SelfLock.Git.Commit != commit {
-		t.Errorf("it came in as %+v", found.Status)
+		t.Errorf("imported status = %+v", found.Status)
 	}
 	team.await(clone, ready)
 }
 
-// A git server that never answers holds up nobody who does not need it.
-func TestAServerThatDoesNotAnswerDisturbsNoOther(t *testing.T) {
+// An unresponsive git server blocks only the revisions that need it.
+func TestUnresponsiveServerIsIsolated(t *testing.T) {
 	team, _ := newGitTeam(t)
 	team.allow("secret")
 	url := team.awaitRepository(metav1.ConditionTrue, "").Spec.Git.Repo
@@ -234,16 +235,16 @@ func TestAServerThatDoesNotAnswerDisturbsNoOther(t *testing.T) {
 	testkit.Must(team, err)
 	_, err = remote.Publish(t.Context(), git.Publication{Branch: "main", Directory: "web", Tag: "web/v1", ID: "x", Author: "carol", Time: time.Now(), Files: content.Files{"Kptfile": kptfile("web", "")}})
 	testkit.Must(team, err)
-	silent, err := net.Listen("tcp", "127.0.0.1:0") // it takes connections, and that is all
+	silent, err := net.Listen("tcp", "127.0.0.1:0") // accepts connections but never responds
 	testkit.Must(team, err)
 	t.Cleanup(func() { testkit.Must(team, silent.Close()) })
 	testkit.Must(team, team.admin.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: team.named("deployments")}))
 	draft := func(name string, task v1alpha1.Task) *v1alpha1.PackageRevision {
-		made := &v1alpha1.PackageRevision{ObjectMeta: team.named("deployments." + name + ".main"), Spec: v1alpha1.PackageRevisionSpec{
+		revision := &v1alpha1.PackageRevision{ObjectMeta: team.named("deployments." + name + ".main"), Spec: v1alpha1.PackageRevisionSpec{
 			Repository: "deployments", PackageName: name, WorkspaceName: "main", Tasks: []v1alpha1.Task{task},
 		}}
-		testkit.Must(team, team.admin.Create(t.Context(), made))
-		return made
+		testkit.Must(team, team.admin.Create(t.Context(), revision))
+		return revision
 	}
 	clone := func(name string, from v1alpha1.GitPackage) *v1alpha1.PackageRevision {
 		return draft(name, v1alpha1.Task{Type: v1alpha1.TaskTypeClone, Clone: &v1alpha1.PackageCloneTaskSpec{Upstream: v1alpha1.UpstreamPackage{Git: &from}}})

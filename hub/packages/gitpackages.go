@@ -27,7 +27,7 @@ import (
 // gitPackages reads packages from git repositories, and publishes them there.
 type gitPackages struct {
 	hubClient client.Reader // has the indexes
-	hubReader client.Reader // reads live: Secrets are in no cache
+	hubReader client.Reader // reads live: Secrets are not cached
 	remotes   *git.Remotes
 	now       func() time.Time
 }
@@ -36,7 +36,7 @@ func (g *gitPackages) remote(ctx context.Context, namespace, url string, referen
 	return OpenRemote(ctx, g.hubReader, g.remotes, namespace, url, reference)
 }
 
-// OpenRemote returns a repository as the credentials in a Secret see it. The reference may be nil.
+// OpenRemote opens a repository with the credentials in a Secret. The reference may be nil.
 func OpenRemote(ctx context.Context, hubReader client.Reader, remotes *git.Remotes, namespace, url string, reference *v1alpha1.SecretRef) (*git.Remote, error) {
 	var credentials git.Credentials
 	if reference != nil {
@@ -46,10 +46,11 @@ func OpenRemote(ctx context.Context, hubReader client.Reader, remotes *git.Remot
 		}
 	}
 	remote, err := remotes.Get(url, credentials)
-	return remote, task.Retriable(err) // a Secret can be mended
+	return remote, task.Retriable(err) // the Secret may be fixed later
 }
 
-// retriable marks errors that can pass. A repository that is too large would be fetched again and again, and a commit never changes.
+// retriable marks an error as retriable, unless the repository is too large or a commit has invalid content. Retrying
+// cannot fix those.
 func retriable(err error) error {
 	if errors.Is(err, git.ErrTooLarge) || errors.As(err, new(git.ContentError)) {
 		return err
@@ -67,7 +68,7 @@ func (g *gitPackages) Read(ctx context.Context, namespace string, reference v1al
 		return nil, err
 	}
 	remote, err := g.remote(ctx, namespace, reference.Repo, reference.SecretRef)
-	if retried := (task.RetriableError{}); reference.SecretRef == nil && errors.As(err, &retried) { // there is no Secret to mend
+	if retried := (task.RetriableError{}); reference.SecretRef == nil && errors.As(err, &retried) { // there is no Secret to fix
 		err = retried.Unwrap()
 	}
 	if err != nil {
@@ -83,12 +84,12 @@ func (g *gitPackages) Read(ctx context.Context, namespace string, reference v1al
 	return &task.Package{Files: found.Files, Published: true, Lock: lockOf(reference.Repo, reference.Ref, reference.Directory, found.Commit)}, nil
 }
 
-// lockOf notes a place in git as kpt does.
+// lockOf returns a git location in kpt's format.
 func lockOf(repo, ref, directory, commit string) *v1alpha1.Locator {
 	return &v1alpha1.Locator{Type: "git", Git: &v1alpha1.GitLock{Repo: repo, Ref: ref, Directory: strings.Trim(directory, "/"), Commit: commit}}
 }
 
-// directoryOf is where a package is in the repository. Its tags begin with it too.
+// directoryOf returns a package's directory in the repository, which is also the prefix of its tags.
 func directoryOf(repository *v1alpha1.Repository, packageName string) string {
 	return strings.Trim(path.Join("/", repository.Spec.Git.Directory, packageName), "/")
 }
@@ -97,8 +98,9 @@ func tagOf(repository *v1alpha1.Repository, revision *v1alpha1.PackageRevision) 
 	return directoryOf(repository, revision.Spec.PackageName) + "/" + labelOf(revision)
 }
 
-// replaceable returns the commits whose files a revision may replace on the branch, the newest first: those of the numbered revisions that the hub
-// shows, and those of the versions that it was made from. It also returns the highest of the other versions, if there is one.
+// replaceable returns the commits whose files a revision may replace on the branch, newest first: the commits of the
+// hub's numbered revisions, and of the versions that the revision derives from. It also returns the highest of the
+// other versions, if any.
 func replaceable(revision *v1alpha1.PackageRevision, siblings []v1alpha1.PackageRevision) (commits []string, highest *v1alpha1.PackageRevision) {
 	var known []*v1alpha1.PackageRevisionStatus
 	sources := packagerevision.NamedBy(revision.Spec.Tasks)
@@ -154,8 +156,8 @@ func (g *gitPackages) Publish(
 	return lockOf(repository.Spec.Git.Repo, tag, directory, commit), nil
 }
 
-// clearsExecutables reports whether a revision has no executables although one that it was made from lists some. Revisions that earlier
-// releases stored list none, whatever the branch has.
+// clearsExecutables reports whether a revision has no executables although one of its sources does. Revisions stored by
+// earlier releases list none, regardless of the modes on the branch.
 func (g *gitPackages) clearsExecutables(ctx context.Context, revision *v1alpha1.PackageRevision, siblings []v1alpha1.PackageRevision, files content.Files) (bool, error) {
 	if len(files.Executables()) > 0 {
 		return false, nil
@@ -172,7 +174,8 @@ func (g *gitPackages) clearsExecutables(ctx context.Context, revision *v1alpha1.
 	return false, nil
 }
 
-// orderOf names the ChangeOrder that a revision was made for, together with the Repository: to others that read the same tag, it is a revision like any.
+// orderOf identifies the ChangeOrder that created a revision. It is qualified by the Repository's UID, so other
+// Repositories import the tag as an ordinary revision.
 func orderOf(repository *v1alpha1.Repository, revision *v1alpha1.PackageRevision) string {
 	order := revision.Labels[changev1alpha1.OrderLabel]
 	if order == "" {
@@ -203,20 +206,21 @@ func (g *gitPackages) Import(ctx context.Context, repository *v1alpha1.Repositor
 	return imported, retriable(err)
 }
 
-// cannotRemove reports whether an error of remove would come again with each attempt.
+// cannotRemove reports whether an error from remove is permanent.
 func cannotRemove(err error) bool {
 	return git.IsRefused(err) || errors.Is(err, git.ErrTooLarge) || errors.Is(err, git.ErrAddress)
 }
 
-// remove deletes the tag of a revision that is published, or was just being published. Otherwise it would come back with the next look at the repository.
+// remove deletes the tag of a fully or partly published revision. Otherwise the next poll would import the revision
+// again.
 func (g *gitPackages) remove(ctx context.Context, repository *v1alpha1.Repository, revision *v1alpha1.PackageRevision) error {
 	lock, status := revision.Status.SelfLock, revision.Status
-	if status.Revision == 0 || status.Resources == "" { // nobody has published it from here
+	if status.Revision == 0 || status.Resources == "" { // this hub never published it
 		return nil
 	}
 	namespace := &corev1.Namespace{}
 	if err := g.hubReader.Get(ctx, client.ObjectKey{Name: revision.Namespace}, namespace); err != nil || !namespace.DeletionTimestamp.IsZero() {
-		return client.IgnoreNotFound(err) // everything goes here, and nothing in git
+		return client.IgnoreNotFound(err) // deleting a namespace leaves git untouched
 	}
 	remote, err := g.remoteOf(ctx, repository)
 	if err != nil {

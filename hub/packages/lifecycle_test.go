@@ -16,7 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// ready holds for revisions that are as their specs say.
+// ready is an await check for a revision that matches its spec.
 func ready(revision *v1alpha1.PackageRevision) string {
 	found := meta.FindStatusCondition(revision.Status.Conditions, condition.Ready)
 	if found == nil || found.Status != "True" || revision.Status.Lifecycle != revision.Spec.Lifecycle {
@@ -25,12 +25,12 @@ func ready(revision *v1alpha1.PackageRevision) string {
 	return ""
 }
 
-// fails holds for revisions that are not ready for a reason.
+// fails returns an await check for a revision that is not ready, with the given reason and message.
 func fails(reason, message string) func(*v1alpha1.PackageRevision) string {
 	return func(revision *v1alpha1.PackageRevision) string {
 		found := meta.FindStatusCondition(revision.Status.Conditions, condition.Ready)
 		if found == nil || found.Status == "True" || found.Reason != reason || !strings.Contains(found.Message, message) {
-			return "it does not say " + reason + ": " + message
+			return "Ready does not report " + reason + ": " + message
 		}
 		return ""
 	}
@@ -40,7 +40,7 @@ func to(lifecycle v1alpha1.Lifecycle) func(*v1alpha1.PackageRevisionSpec) {
 	return func(spec *v1alpha1.PackageRevisionSpec) { spec.Lifecycle = lifecycle }
 }
 
-// propose is what a person does to have a revision published.
+// propose returns the spec edit that proposes a revision.
 func propose(by string) func(*v1alpha1.PackageRevisionSpec) {
 	return func(spec *v1alpha1.PackageRevisionSpec) { spec.Lifecycle, spec.ProposedBy = v1alpha1.Proposed, by }
 }
@@ -66,8 +66,8 @@ func initTask() v1alpha1.Task {
 	return v1alpha1.Task{Type: v1alpha1.TaskTypeInit, Init: &v1alpha1.PackageInitTaskSpec{Description: "a web server"}}
 }
 
-// Every request that the lifecycle does not allow is refused by the API server, with a sentence that says what to do.
-func TestRow44TheLifecycle(t *testing.T) {
+// The API server rejects every invalid lifecycle transition with an actionable message.
+func TestLifecycleAdmission(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
 	refused := func(name string, err error, want string) {
 		t.Helper()
@@ -77,16 +77,16 @@ func TestRow44TheLifecycle(t *testing.T) {
 	}
 	published := team.draft("early", initTask())
 	published.Spec.Lifecycle = v1alpha1.Published
-	refused("row 3: create as Published", team.bob.Create(t.Context(), published), "a package revision begins as a Draft")
+	refused("create as Published", team.bob.Create(t.Context(), published), "a package revision begins as a Draft")
 	refused("a number as workspace", team.alice.Create(t.Context(), team.draft("v3", initTask())), "names of published revisions")
 	labeled := team.draft("labeled", initTask())
 	labeled.Labels = map[string]string{v1alpha1.LatestRevisionLabel: "true"}
-	refused("row 54: set the label", team.alice.Create(t.Context(), labeled), "only the hub sets the labels")
+	refused("set the label", team.alice.Create(t.Context(), labeled), "only the hub sets the labels")
 
 	broken := team.draft("broken", v1alpha1.Task{Type: v1alpha1.TaskTypeEdit, Edit: &v1alpha1.PackageEditTaskSpec{Source: v1alpha1.PackageRevisionRef{Name: "missing"}}})
 	testkit.Must(team, team.alice.Create(t.Context(), broken))
 	team.await(broken, fails(condition.ReasonWaiting, "there is no PackageRevision missing"))
-	refused("propose what is not ready", team.change(team.alice, broken, propose("alice")), "it cannot be proposed yet: task edit: there is no PackageRevision missing")
+	refused("propose an unready draft", team.change(team.alice, broken, propose("alice")), "it cannot be proposed yet: task edit: there is no PackageRevision missing")
 	testkit.Must(team, team.alice.Delete(t.Context(), broken))
 
 	web := team.draft("first", initTask())
@@ -102,8 +102,8 @@ func TestRow44TheLifecycle(t *testing.T) {
 	addTask := func(spec *v1alpha1.PackageRevisionSpec) {
 		spec.Tasks = append(spec.Tasks, v1alpha1.Task{Type: v1alpha1.TaskTypeRender})
 	}
-	refused("row 40: change what is proposed", team.change(team.alice, web, addTask), "only a Draft can be changed: reject it first")
-	refused("approve without the right", team.change(team.alice, web, team.approval("alice", web)), "alice cannot approve it")
+	refused("edit a proposed revision", team.change(team.alice, web, addTask), "only a Draft can be changed: reject it first")
+	refused("approve without permission", team.change(team.alice, web, team.approval("alice", web)), "alice cannot approve it")
 	refused("approve as another", team.change(team.bob, web, team.approval("alice", web)), "spec.approval.by must be the user who approves it: bob")
 	old := web.DeepCopy()
 	old.Status.Resources = "other"
@@ -115,9 +115,9 @@ func TestRow44TheLifecycle(t *testing.T) {
 		t.Errorf("it is published as %+v with labels %v", web.Status, web.Labels)
 	}
 
-	refused("row 40: change what is published", team.change(team.bob, web, addTask), "only a Draft can be changed: create another revision with an edit task")
+	refused("edit a published revision", team.change(team.bob, web, addTask), "only a Draft can be changed: create another revision with an edit task")
 	refused("back to a draft", team.change(team.bob, web, to(v1alpha1.Draft)), "it is Published and cannot become Draft: create another revision")
-	refused("row 45: delete what is published", team.bob.Delete(t.Context(), web), "it is Published and cannot be deleted: propose its deletion first")
+	refused("delete a published revision", team.bob.Delete(t.Context(), web), "it is Published and cannot be deleted: propose its deletion first")
 	refused("delete published contents", team.bob.Delete(t.Context(), team.contents(web)), "only the hub writes and deletes these contents")
 	forged := team.contents(web)
 	forged.ResourceVersion, forged.UID, forged.Name = "", "", "blueprints.web.v2"
@@ -126,28 +126,28 @@ func TestRow44TheLifecycle(t *testing.T) {
 	team.await(web, ready)
 	testkit.Must(team, team.change(team.alice, web, to(v1alpha1.Published)))
 	team.await(web, ready)
-	refused("row 45: delete after the proposal was taken back", team.alice.Delete(t.Context(), web), "propose its deletion first")
+	refused("delete after the proposal was withdrawn", team.alice.Delete(t.Context(), web), "propose its deletion first")
 	testkit.Must(team, team.change(team.alice, web, to(v1alpha1.DeletionProposed)))
 	team.await(web, ready)
-	if stored := team.contents(web); !metav1.IsControlledBy(stored, web) { // else they would stay
+	if stored := team.contents(web); !metav1.IsControlledBy(stored, web) { // needed for garbage collection
 		t.Errorf("the contents belong to %v", stored.OwnerReferences)
 	}
-	refused("delete without the right to approve", team.alice.Delete(t.Context(), web), "alice cannot delete it, since it is published")
+	refused("delete without permission to approve", team.alice.Delete(t.Context(), web), "alice cannot delete it, since it is published")
 	testkit.Must(team, team.bob.Delete(t.Context(), web))
 }
 
-// Where the repository asks for it, somebody else approves than who proposed.
-func TestASecondPersonApproves(t *testing.T) {
+// With the SecondPerson policy, the proposer cannot approve.
+func TestSecondPersonApproval(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{ApprovalPolicy: v1alpha1.ApprovalSecondPerson})
 	web := team.draft("first", initTask())
 	testkit.Must(team, team.bob.Create(t.Context(), web))
 	team.await(web, ready)
 	if err := team.change(team.bob, web, to(v1alpha1.Proposed)); err == nil || !strings.Contains(err.Error(), "set spec.proposedBy to your user name, bob") {
-		t.Errorf("nobody was asked who proposes: %v", err)
+		t.Errorf("a proposal without proposedBy was not rejected: %v", err)
 	}
 	testkit.Must(team, team.change(team.bob, web, propose("bob")))
 	team.await(web, ready)
-	testkit.Eventually(t, patience, func() string { // the policy learns of new Repositories a moment later
+	testkit.Eventually(t, timeout, func() string { // the policy learns of new Repositories a moment later
 		testkit.Must(team, team.admin.Get(t.Context(), client.ObjectKeyFromObject(web), web))
 		approved := web.DeepCopy()
 		team.approval("bob", web)(&approved.Spec)
@@ -171,19 +171,20 @@ func (t *team) files(revision *v1alpha1.PackageRevision) content.Files {
 	return files
 }
 
-// What a package has given back comes again with the next upgrade that has it, whatever else came to its upstream meanwhile. What was changed here stays.
-func TestAChangeThatWasTakenBackComesAgain(t *testing.T) {
+// A reverted change returns with the next upgrade that contains it, regardless of other upstream changes. Local edits
+// are preserved.
+func TestUpgradeRestoresRevertedChange(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
 	draft := func(name, workspace string, task v1alpha1.Task, replace ...string) *v1alpha1.PackageRevision {
-		made := team.draft(workspace, task)
-		made.Name, made.Spec.PackageName = "blueprints."+name+"."+workspace, name
-		testkit.Must(team, team.alice.Create(t.Context(), made))
-		team.await(made, ready)
-		if files := team.files(made); replace != nil {
+		revision := team.draft(workspace, task)
+		revision.Name, revision.Spec.PackageName = "blueprints."+name+"."+workspace, name
+		testkit.Must(team, team.alice.Create(t.Context(), revision))
+		team.await(revision, ready)
+		if files := team.files(revision); replace != nil {
 			files["a.yaml"] = strings.NewReplacer(replace...).Replace(files["a.yaml"])
-			team.push(made, files)
+			team.push(revision, files)
 		}
-		return made
+		return revision
 	}
 	edit := func(source string) v1alpha1.Task {
 		return v1alpha1.Task{Type: v1alpha1.TaskTypeEdit, Edit: &v1alpha1.PackageEditTaskSpec{Source: v1alpha1.PackageRevisionRef{Name: "blueprints." + source}}}
@@ -203,14 +204,14 @@ func TestAChangeThatWasTakenBackComesAgain(t *testing.T) {
 	team.publish(draft("shop", "r1", cloneOf("blueprints.web.r1")))
 	team.publish(draft("shop", "r2", upgrade("web.r1", "web.r2", "shop.r1")))
 	team.publish(draft("shop", "r3", upgrade("web.r2", "web.r3", "shop.r2")))
-	team.publish(draft("shop", "r4", upgrade("shop.r2", "shop.r1", "shop.r3"))) // without a
+	team.publish(draft("shop", "r4", upgrade("shop.r2", "shop.r1", "shop.r3"))) // reverts a
 	team.publish(draft("shop", "r5", edit("shop.r4"), "d: old", "d: mine"))
-	team.publish(draft("shop", "r6", upgrade("shop.r3", "shop.r2", "shop.r5"))) // without b too
-	for _, row := range []struct{ local, from, d string }{{"r4", "web.r3", "old"}, {"r5", "web.r3", "mine"}, {"r6", "web.r2", "mine"}} {
-		text := team.files(draft("shop", "after-"+row.local, upgrade(row.from, "web.r4", "shop."+row.local)))["a.yaml"]
-		for _, want := range []string{"a: new", "b: new", "c: new", "d: " + row.d} {
+	team.publish(draft("shop", "r6", upgrade("shop.r3", "shop.r2", "shop.r5"))) // reverts b too
+	for _, tc := range []struct{ local, from, d string }{{"r4", "web.r3", "old"}, {"r5", "web.r3", "mine"}, {"r6", "web.r2", "mine"}} {
+		text := team.files(draft("shop", "after-"+tc.local, upgrade(tc.from, "web.r4", "shop."+tc.local)))["a.yaml"]
+		for _, want := range []string{"a: new", "b: new", "c: new", "d: " + tc.d} {
 			if !strings.Contains(text, want) {
-				t.Errorf("the upgrade of %s does not have %s:\n%s", row.local, want, text)
+				t.Errorf("the upgrade of %s does not have %s:\n%s", tc.local, want, text)
 			}
 		}
 	}
@@ -224,9 +225,9 @@ func TestAChangeThatWasTakenBackComesAgain(t *testing.T) {
 	taken.Upgrade.Conflict = v1alpha1.ConflictTheirs
 	team.publish(draft("store", "r2", taken, "name: more", "name: more\n  labels: {here: only}"))
 	team.publish(draft("store", "r3", edit("store.r2"), "c: old", "c: mine"))
-	team.publish(draft("store", "r4", upgrade("store.r2", "store.r1", "store.r3"))) // with its own d again
+	team.publish(draft("store", "r4", upgrade("store.r2", "store.r1", "store.r3"))) // restores the local d
 	team.publish(draft("store", "r5", upgrade("web.r5", "web.r6", "store.r3")))
-	team.publish(draft("store", "r6", upgrade("store.r2", "store.r1", "store.r5"))) // which keeps b
+	team.publish(draft("store", "r6", upgrade("store.r2", "store.r1", "store.r5"))) // keeps b
 	for local, from := range map[string]string{"r4": "web.r1", "r6": "web.r6"} {
 		text := team.files(draft("store", "after-"+local, upgrade(from, "web.r7", "store."+local)))["a.yaml"]
 		for _, want := range []string{"b: new", "c: mine", "d: mine", "name: more"} {
@@ -243,7 +244,7 @@ func TestAChangeThatWasTakenBackComesAgain(t *testing.T) {
 	testkit.Must(team, team.change(team.alice, second, to(v1alpha1.DeletionProposed)))
 	team.await(second, ready)
 	testkit.Must(team, team.bob.Delete(t.Context(), second))
-	draft("mall", "r2", upgrade("web.r1", "web.r3", "mall.r1")) // which r3 does not come from
+	draft("mall", "r2", upgrade("web.r1", "web.r3", "mall.r1")) // reuses the name of r3's deleted source
 	if text := team.files(draft("mall", "after-r3", upgrade("web.r1", "web.r3", "mall.r3")))["a.yaml"]; !strings.Contains(text, "b: new") {
 		t.Errorf("the upgrade of a revision whose source was deleted, and whose name a draft has, does not have b: new:\n%s", text)
 	}

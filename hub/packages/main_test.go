@@ -32,11 +32,11 @@ import (
 
 const (
 	hubNamespace = "wheelwright-system"
-	patience     = 3 * time.Minute
+	timeout      = 3 * time.Minute
 )
 
-// hubConfig reaches the API server that all tests share, with all rights. The controllers have those of the chart, and the policies of the
-// chart are in force.
+// hubConfig has admin access to the API server that all tests share. The controllers run with the chart's permissions
+// and admission policies.
 var hubConfig *rest.Config
 
 func TestMain(m *testing.M) {
@@ -61,14 +61,14 @@ func TestMain(m *testing.M) {
 }
 
 func scheme() *runtime.Scheme {
-	made := runtime.NewScheme()
-	if err := errors.Join(clientgoscheme.AddToScheme(made), v1alpha1.AddToScheme(made)); err != nil {
+	s := runtime.NewScheme()
+	if err := errors.Join(clientgoscheme.AddToScheme(s), v1alpha1.AddToScheme(s)); err != nil {
 		panic(err)
 	}
-	return made
+	return s
 }
 
-// startControllers runs the controllers with the rights of the hub's ServiceAccount.
+// startControllers runs the controllers with the permissions of the hub's ServiceAccount.
 func startControllers() (stop func() error, err error) {
 	config := rest.CopyConfig(hubConfig)
 	config.Impersonate.UserName = "system:serviceaccount:" + hubNamespace + ":wheelwright-hub"
@@ -84,12 +84,12 @@ func startControllers() (stop func() error, err error) {
 		cancel()
 		return nil, err
 	}
-	ended := make(chan error, 1)
-	go func() { ended <- mgr.Start(ctx) }()
-	return func() error { cancel(); return <-ended }, nil
+	done := make(chan error, 1)
+	go func() { done <- mgr.Start(ctx) }()
+	return func() error { cancel(); return <-done }, nil
 }
 
-// team is a namespace with a Repository. Its people are alice, who may write packages, and bob, who may approve them too.
+// team is a namespace with a Repository. Its users are alice, who may write packages, and bob, who may approve them too.
 type team struct {
 	*testing.T
 	namespace         string
@@ -98,17 +98,17 @@ type team struct {
 
 func newTeam(t *testing.T, repository v1alpha1.RepositorySpec) *team {
 	t.Parallel()
-	made := &team{T: t}
-	made.admin = made.client("")
+	fixture := &team{T: t}
+	fixture.admin = fixture.client("")
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "team-"}}
-	testkit.Must(made, made.admin.Create(t.Context(), namespace))
-	made.namespace = namespace.Name
+	testkit.Must(fixture, fixture.admin.Create(t.Context(), namespace))
+	fixture.namespace = namespace.Name
 	writes := rbacv1.PolicyRule{APIGroups: []string{v1alpha1.GroupVersion.Group}, Resources: []string{"packagerevisions", "packagerevisionresources", "repositories"}, Verbs: []string{"*"}}
 	approves := rbacv1.PolicyRule{APIGroups: writes.APIGroups, Resources: []string{"packagerevisions/approval"}, Verbs: []string{"update"}}
-	made.alice = made.person("alice", writes)
-	made.bob = made.person("bob", writes, approves)
-	testkit.Must(made, made.admin.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: made.named("blueprints"), Spec: repository}))
-	return made
+	fixture.alice = fixture.newUser("alice", writes)
+	fixture.bob = fixture.newUser("bob", writes, approves)
+	testkit.Must(fixture, fixture.admin.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: fixture.named("blueprints"), Spec: repository}))
+	return fixture
 }
 
 func (t *team) named(name string) metav1.ObjectMeta {
@@ -120,46 +120,46 @@ func (t *team) client(user string) client.WithWatch {
 	config := rest.CopyConfig(hubConfig)
 	config.Impersonate.UserName = user
 	config.QPS = -1
-	made, err := client.NewWithWatch(config, client.Options{Scheme: scheme()})
+	c, err := client.NewWithWatch(config, client.Options{Scheme: scheme()})
 	testkit.Must(t, err)
-	return made
+	return c
 }
 
-// person has these rights in the namespace of the team.
-func (t *team) person(name string, rules ...rbacv1.PolicyRule) client.Client {
+// newUser returns a client for a user with the given permissions in the team's namespace.
+func (t *team) newUser(name string, rules ...rbacv1.PolicyRule) client.Client {
 	t.Helper()
 	testplane.Grant(t, hubConfig, t.namespace, name, rules...)
 	return t.client(name)
 }
 
-// draft is a revision of the package web, with a workspace and tasks.
+// draft returns a revision of the package web with the given workspace and tasks.
 func (t *team) draft(workspace string, tasks ...v1alpha1.Task) *v1alpha1.PackageRevision {
 	return &v1alpha1.PackageRevision{ObjectMeta: t.named("blueprints.web." + workspace), Spec: v1alpha1.PackageRevisionSpec{
 		Repository: "blueprints", PackageName: "web", WorkspaceName: workspace, Tasks: tasks,
 	}}
 }
 
-// await waits until the revision is observed and what holds for it returns "".
-func (t *team) await(revision *v1alpha1.PackageRevision, missing func(*v1alpha1.PackageRevision) string) {
+// await waits until the revision's spec is observed and check returns "".
+func (t *team) await(revision *v1alpha1.PackageRevision, check func(*v1alpha1.PackageRevision) string) {
 	t.Helper()
-	if last := testkit.Await(patience, func() string {
+	if last := testkit.Await(timeout, func() string {
 		testkit.Must(t, t.admin.Get(t.Context(), client.ObjectKeyFromObject(revision), revision))
 		if revision.Status.ObservedGeneration != revision.Generation {
 			return "the spec is not observed"
 		}
-		return missing(revision)
+		return check(revision)
 	}); last != "" {
 		t.Fatalf("%s: %s\n%+v", revision.Name, last, revision.Status)
 	}
 }
 
-// change updates a revision as a person, on its newest version.
-func (t *team) change(person client.Client, revision *v1alpha1.PackageRevision, change func(*v1alpha1.PackageRevisionSpec)) error {
+// change updates the latest version of a revision as the given user.
+func (t *team) change(user client.Client, revision *v1alpha1.PackageRevision, change func(*v1alpha1.PackageRevisionSpec)) error {
 	t.Helper()
 	for {
 		testkit.Must(t, t.admin.Get(t.Context(), client.ObjectKeyFromObject(revision), revision))
 		change(&revision.Spec)
-		if err := person.Update(t.Context(), revision); !apierrors.IsConflict(err) {
+		if err := user.Update(t.Context(), revision); !apierrors.IsConflict(err) {
 			return err
 		}
 	}

@@ -28,7 +28,8 @@ func PreviewUpgrade(ctx context.Context, scratch client.Client, runtime function
 	return (&engine.Engine{Tasks: tasks, Store: stored}).CreatePackageRevision(ctx, repository, revision)
 }
 
-// PreviewPush renders and checks files as the contents of a draft that does not exist yet. The client is that of PreviewUpgrade.
+// PreviewPush renders and checks files as the contents of a draft that does not exist yet. Like PreviewUpgrade, it
+// needs a client that only simulates writes.
 func PreviewPush(
 	ctx context.Context, scratch client.Client, runtime function.Runtime, guard engine.Guard, revision *v1alpha1.PackageRevision, files content.Files,
 ) (_ *engine.Outcome, err error) {

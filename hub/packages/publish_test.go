@@ -11,8 +11,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// A revision gets its number when those before it are published, or never will be.
-func TestRevisionsGetTheirNumbersInTurn(t *testing.T) {
+// A revision is numbered once its predecessors are published or have failed permanently.
+func TestNextNumber(t *testing.T) {
 	now := metav1.Now()
 	revision := func(workspace string, lifecycle v1alpha1.Lifecycle, status v1alpha1.PackageRevisionStatus) v1alpha1.PackageRevision {
 		return v1alpha1.PackageRevision{
@@ -25,20 +25,20 @@ func TestRevisionsGetTheirNumbersInTurn(t *testing.T) {
 	approved := v1alpha1.PackageRevisionStatus{Lifecycle: v1alpha1.Proposed, Resources: "a", Revision: 5}
 	latest := revision("fourth", v1alpha1.Published, v1alpha1.PackageRevisionStatus{Lifecycle: v1alpha1.Published, Resources: "a", Revision: 4, PublishTimestamp: &now})
 	mine := revision("mine", v1alpha1.Published, v1alpha1.PackageRevisionStatus{Lifecycle: v1alpha1.Proposed, Resources: "a"})
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		other v1alpha1.PackageRevision
-		want  int64 // or 0 where it waits
+		want  int64 // 0 if it must wait
 	}{
-		"a draft":                                {revision("other", v1alpha1.Draft, v1alpha1.PackageRevisionStatus{Lifecycle: v1alpha1.Draft, Resources: "a"}), 5},
-		"itself, as it was":                      {revision("mine", v1alpha1.Published, approved), 5},
-		"approved before, and on its way to git": {revision("other", v1alpha1.Published, approved), 0},
-		"found in git":                           {revision("v5", v1alpha1.Published, v1alpha1.PackageRevisionStatus{}), 0},
-		"found in git, older than the latest":    {revision("v3", v1alpha1.Published, v1alpha1.PackageRevisionStatus{}), 5},
-		"found in git, and no package":           {revision("v5", v1alpha1.Published, unreadable), 6},
+		"a draft":                             {revision("other", v1alpha1.Draft, v1alpha1.PackageRevisionStatus{Lifecycle: v1alpha1.Draft, Resources: "a"}), 5},
+		"a stale copy of itself":              {revision("mine", v1alpha1.Published, approved), 5},
+		"being published":                     {revision("other", v1alpha1.Published, approved), 0},
+		"found in git":                        {revision("v5", v1alpha1.Published, v1alpha1.PackageRevisionStatus{}), 0},
+		"found in git, older than the latest": {revision("v3", v1alpha1.Published, v1alpha1.PackageRevisionStatus{}), 5},
+		"found in git, but unreadable":        {revision("v5", v1alpha1.Published, unreadable), 6},
 	} {
-		got, err := nextNumber(&mine, []v1alpha1.PackageRevision{latest, row.other})
-		if got != row.want || (err != nil) != (row.want == 0) {
-			t.Errorf("%s: got %d, %v, want %d", name, got, err, row.want)
+		got, err := nextNumber(&mine, []v1alpha1.PackageRevision{latest, tc.other})
+		if got != tc.want || (err != nil) != (tc.want == 0) {
+			t.Errorf("%s: got %d, %v, want %d", name, got, err, tc.want)
 		}
 	}
 }

@@ -35,44 +35,44 @@ func TestOnlyDraftsWithChunksAreReadBack(t *testing.T) {
 	_, _ = rand.NewChaCha8([32]byte{}).Read(large)
 	for name, data := range map[string]string{"small": "a", "large": string(large)} {
 		t.Run(name, func(t *testing.T) {
-			stored, reads := countedContents(t)
+			store, reads := countedContents(t)
 			files := content.Files{"data": data}
-			made, err := stored.Put(t.Context(), &v1alpha1.PackageRevision{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "blueprints.web.main", UID: "1"}}, files, nil)
+			contentsName, err := store.Put(t.Context(), &v1alpha1.PackageRevision{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "blueprints.web.main", UID: "1"}}, files, nil)
 			testkit.Must(t, err)
 			for range 2 {
 				clear(files) // they belong to the caller
-				if files, err = stored.Get(t.Context(), "team", made); err != nil || !maps.Equal(files, content.Files{"data": data}) {
+				if files, err = store.Get(t.Context(), "team", contentsName); err != nil || !maps.Equal(files, content.Files{"data": data}) {
 					t.Fatalf("got other files than were stored: %v", err)
 				}
 			}
-			testkit.Must(t, stored.Delete(t.Context(), "team", made))
-			left := &v1alpha1.PackageRevisionResourcesList{}
-			testkit.Must(t, stored.hubClient.List(t.Context(), left))
-			if len(left.Items) > 0 || (*reads > 0) != (name == "large") {
-				t.Errorf("%d objects are left, after %d reads", len(left.Items), *reads)
+			testkit.Must(t, store.Delete(t.Context(), "team", contentsName))
+			remaining := &v1alpha1.PackageRevisionResourcesList{}
+			testkit.Must(t, store.hubClient.List(t.Context(), remaining))
+			if len(remaining.Items) > 0 || (*reads > 0) != (name == "large") {
+				t.Errorf("%d objects are left, after %d reads", len(remaining.Items), *reads)
 			}
 		})
 	}
 }
 
-// The name of a deleted revision's contents can be that of the next one's.
+// A new revision's contents can reuse the name of a deleted revision's.
 func TestPublishedContentsAreReadOncePerRevision(t *testing.T) {
-	stored, reads := countedContents(t)
+	store, reads := countedContents(t)
 	for _, uid := range []string{"deleted", "next"} {
 		revision := &v1alpha1.PackageRevision{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "blueprints.web.main", UID: types.UID(uid)},
 			Spec:       v1alpha1.PackageRevisionSpec{Repository: "blueprints", PackageName: "web"}, Status: v1alpha1.PackageRevisionStatus{Revision: 1},
 		}
-		name, err := stored.PutPublished(t.Context(), revision, content.Files{"data": uid})
+		name, err := store.PutPublished(t.Context(), revision, content.Files{"data": uid})
 		testkit.Must(t, err)
 		revision.Status.Resources, *reads = name, 0
 		for range 3 {
-			files, err := stored.getPublished(t.Context(), revision)
+			files, err := store.getPublished(t.Context(), revision)
 			if err != nil || files["data"] != uid || *reads != 1 {
 				t.Fatalf("revision %s has %v, after %d reads: %v", uid, files, *reads, err)
 			}
 			clear(files)
 		}
-		testkit.Must(t, stored.Delete(t.Context(), "team", name))
+		testkit.Must(t, store.Delete(t.Context(), "team", name))
 	}
 }

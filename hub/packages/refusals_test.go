@@ -12,7 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestAPackageIsNotReplacedByAnother(t *testing.T) {
+func TestExistingPackageIsNotReplaced(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
 	upstream := team.draft("main", initTask())
 	upstream.Name, upstream.Spec.PackageName = "blueprints.other.main", "other"
@@ -38,11 +38,11 @@ func TestAPackageIsNotReplacedByAnother(t *testing.T) {
 	team.await(web, ready)
 	err := cli.Hub{Client: team.client("alice"), Namespace: team.namespace}.Remove(t.Context(), web)
 	if team.await(web, ready); err == nil || web.Status.Lifecycle != v1alpha1.Published {
-		t.Errorf("a deletion without the permission gives %v, and leaves it %s", err, web.Status.Lifecycle)
+		t.Errorf("a deletion without the permission returns %v, and leaves it %s", err, web.Status.Lifecycle)
 	}
 }
 
-func TestAnAddressThatCanNeverWorkIsRefusedAtOnce(t *testing.T) {
+func TestInvalidGitAddressIsRejected(t *testing.T) {
 	inGit := func(address string) v1alpha1.RepositorySpec {
 		return v1alpha1.RepositorySpec{Type: v1alpha1.RepositoryTypeGit, Git: &v1alpha1.GitRepository{Repo: address}}
 	}
@@ -55,7 +55,7 @@ func TestAnAddressThatCanNeverWorkIsRefusedAtOnce(t *testing.T) {
 	} {
 		err := team.alice.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: team.named("other"), Spec: inGit(address)}, client.DryRunAll)
 		if (err == nil) != valid || err != nil && !strings.Contains(err.Error(), "spec.git.repo must") {
-			t.Errorf("%s gives %v", address, err)
+			t.Errorf("%s returns %v", address, err)
 		}
 	}
 	web := team.draft("main", initTask())

@@ -19,18 +19,18 @@ import (
 
 // Indexes of PackageRevisions in the manager's cache.
 const (
-	// byPackage has revisions by repository and package.
+	// byPackage indexes revisions by repository and package.
 	byPackage = "package"
-	// byUpstream has revisions by those that they need.
+	// byUpstream indexes revisions by the revisions that they need.
 	byUpstream = "upstream"
-	// byFolder has revisions by repository and the folders that their packages are in.
+	// byFolder indexes revisions by repository and each parent folder of their package.
 	byFolder = "folder"
-	// byRepository has revisions by repository. The API server can select by it too.
+	// byRepository indexes revisions by repository. It is also a field selector on the API server.
 	byRepository = "spec.repository"
 )
 
-// Published returns the published revisions of a package, the oldest first. Those that the hub has yet to read from git are among them. The reader must have
-// the indexes of Setup. They are those of its cache, and must not be changed.
+// Published returns the published revisions of a package, oldest first, including those not yet read from git. The
+// reader must have the indexes of Setup. The revisions belong to its cache and must not be modified.
 func Published(ctx context.Context, hubReader client.Reader, namespace, repository, name string) ([]v1alpha1.PackageRevision, error) {
 	all, err := list(ctx, hubReader, namespace, byPackage, repository+" "+name)
 	if err != nil {
@@ -55,10 +55,10 @@ func Revisions(ctx context.Context, hubReader client.Reader, namespace, reposito
 
 // IsUnread reports whether a revision is published in git with a number, and the hub has yet to read it from there.
 func IsUnread(revision *v1alpha1.PackageRevision) bool {
-	return due(revision) == stepImport && packagerevision.Version(revision) == ""
+	return nextStep(revision) == stepImport && packagerevision.Version(revision) == ""
 }
 
-// numberInGit is the number of a revision that was found in git, or 0 where its workspace is not named like one.
+// numberInGit returns the number of a revision that was found in git, or 0 if its workspace is not named v<number>.
 func numberInGit(revision *v1alpha1.PackageRevision) int64 {
 	digits, found := strings.CutPrefix(revision.Spec.WorkspaceName, "v")
 	number, err := strconv.ParseInt(digits, 10, 64)
@@ -100,8 +100,8 @@ func foldersOf(name string) []string {
 	return folders
 }
 
-// checkOverlap refuses a package within another one that exists, or around it: publishing the outer one would replace the inner one. Versions do
-// not count: catalogs tag subpackages too, and the folder is checked again in git.
+// checkOverlap rejects a package that is nested in an existing one or contains one, since publishing the outer package
+// would replace the inner. Versions are ignored: catalogs also tag subpackages, and the folder is checked again in git.
 func (r *Reconciler) checkOverlap(ctx context.Context, revision *v1alpha1.PackageRevision, exists func(v1alpha1.PackageRevisionStatus) bool) error {
 	within := func(index, value string) error {
 		found, err := list(ctx, r.hubClient, revision.Namespace, index, value)
@@ -144,7 +144,7 @@ func packageOf(revision *v1alpha1.PackageRevision) string {
 	return revision.Spec.Repository + " " + revision.Spec.PackageName
 }
 
-// list returns the revisions with a value in an index. They can be those of a cache, and must not be changed.
+// list returns the revisions with a value in an index. They may belong to a cache and must not be modified.
 func list(ctx context.Context, hubReader client.Reader, namespace, index, value string) ([]v1alpha1.PackageRevision, error) {
 	found := &v1alpha1.PackageRevisionList{}
 	err := fieldlist.List(ctx, hubReader, found, client.MatchingFields{index: value}, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
@@ -154,9 +154,9 @@ func list(ctx context.Context, hubReader client.Reader, namespace, index, value 
 	return found.Items, nil
 }
 
-// related returns the revisions that a change of this one concerns: those that wait for it, those that it needs, and the published ones of
-// its package, of which one is the latest, with those that are to be published.
-func (r *Reconciler) related(ctx context.Context, object client.Object) []reconcile.Request {
+// requestsForRelated maps a revision to its dependents, its dependencies, and the published or approved revisions of
+// its package, one of which is the latest.
+func (r *Reconciler) requestsForRelated(ctx context.Context, object client.Object) []reconcile.Request {
 	revision := object.(*v1alpha1.PackageRevision)
 	names := packagerevision.Needs(revision)
 	for _, index := range []struct{ name, value string }{

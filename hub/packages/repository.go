@@ -20,20 +20,21 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// defaultPoll is how often git repositories are looked at.
+// defaultPoll is the default poll interval of git repositories.
 const defaultPoll = time.Minute
 
-// busyPoll is when a repository is looked at again whose server others wait for.
+// busyPoll is the requeue delay while the git server is busy with other requests.
 const busyPoll = 5 * time.Second
 
-// RepositoryReconciler reconciles Repositories: it counts what is in them, and finds what others have published in git.
+// RepositoryReconciler reconciles Repositories: it counts their packages and discovers revisions that others have
+// published in git.
 type RepositoryReconciler struct {
 	hubClient client.Client
 	hubReader client.Reader // reads live
 	git       *gitPackages
 }
 
-// Reconcile looks at one Repository. What is wrong with it is in its status, and concerns no other.
+// Reconcile polls one Repository. Its problems are reported in its status, and do not affect other Repositories.
 func (r *RepositoryReconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	repository := &v1alpha1.Repository{}
 	if err := r.hubClient.Get(ctx, request.NamespacedName, repository); err != nil || !repository.DeletionTimestamp.IsZero() {
@@ -52,14 +53,14 @@ func (r *RepositoryReconciler) Reconcile(ctx context.Context, request ctrl.Reque
 		if poll := repository.Spec.Git.Poll; poll != nil {
 			wait = max(poll.Duration, time.Second)
 		}
-		remarks, err := r.find(ctx, next, revisions)
+		warnings, err := r.discover(ctx, next, revisions)
 		switch {
-		case errors.Is(err, git.ErrBusy): // which says nothing about this one
+		case errors.Is(err, git.ErrBusy): // not a problem of this repository
 			return ctrl.Result{RequeueAfter: busyPoll}, nil
 		case err != nil:
 			ready.Status, ready.Reason, ready.Message = metav1.ConditionFalse, condition.ReasonGitFailed, condition.Message(err.Error())
-		case len(remarks) > 0:
-			ready.Message = condition.Message(strings.Join(remarks, "; "))
+		case len(warnings) > 0:
+			ready.Message = condition.Message(strings.Join(warnings, "; "))
 		}
 	}
 	next.Status.ObservedGeneration = repository.Generation
@@ -84,9 +85,10 @@ func count(status *v1alpha1.RepositoryStatus, revisions []v1alpha1.PackageRevisi
 	status.Packages = int32(len(packages))
 }
 
-// find creates a PackageRevision for each tag that has none. It returns what is wrong with others, and with the branch. The revisions must have been listed
-// before: one that is deleted meanwhile, with its tag, is not found again.
-func (r *RepositoryReconciler) find(ctx context.Context, repository *v1alpha1.Repository, known []v1alpha1.PackageRevision) (remarks []string, err error) {
+// discover creates a PackageRevision for each tag that has none, and returns warnings about the other tags and the
+// branch. known must be listed first, so that a revision that is concurrently deleted with its tag is not imported
+// again.
+func (r *RepositoryReconciler) discover(ctx context.Context, repository *v1alpha1.Repository, known []v1alpha1.PackageRevision) (warnings []string, err error) {
 	remote, err := r.git.remoteOf(ctx, repository)
 	if err != nil {
 		return nil, err
@@ -97,17 +99,17 @@ func (r *RepositoryReconciler) find(ctx context.Context, repository *v1alpha1.Re
 	}
 	repository.Status.Commit = references["refs/heads/"+repository.Spec.Git.Branch]
 	tags := compareTags(repository, references, known)
-	if err := r.forget(ctx, tags.mended); err != nil {
+	if err := r.deleteRetagged(ctx, tags.retagged); err != nil {
 		return nil, err
 	}
-	if len(tags.missing) > 0 { // the cache can be behind a revision that the hub is just publishing
+	if len(tags.missing) > 0 { // the cache may lack a revision that the hub is just publishing
 		if known, err = list(ctx, r.hubReader, repository.Namespace, byRepository, repository.Name); err != nil {
 			return nil, err
 		}
 		tags = compareTags(repository, references, known)
 	}
 	if len(tags.missing) > 0 {
-		if err := remote.Fetch(ctx); err != nil { // all at once
+		if err := remote.Fetch(ctx); err != nil { // one fetch for all tags
 			return nil, err
 		}
 	}
@@ -117,14 +119,14 @@ func (r *RepositoryReconciler) find(ctx context.Context, repository *v1alpha1.Re
 		}
 	}
 	if err := remote.CheckBranch(references, repository.Spec.Git.Branch); err != nil {
-		remarks = append(remarks, "nothing can be published, since "+err.Error())
+		warnings = append(warnings, "nothing can be published, since "+err.Error())
 	}
-	return append(remarks, tags.remarks()...), nil
+	return append(warnings, tags.warnings()...), nil
 }
 
-// forget deletes revisions whose files could not be used, and whose tags lead to others now. They are found anew with the next look.
-func (r *RepositoryReconciler) forget(ctx context.Context, mended []*v1alpha1.PackageRevision) error {
-	for _, revision := range mended {
+// deleteRetagged deletes unusable revisions whose tags have moved. The next poll imports them again.
+func (r *RepositoryReconciler) deleteRetagged(ctx context.Context, retagged []*v1alpha1.PackageRevision) error {
+	for _, revision := range retagged {
 		err := r.hubClient.Delete(ctx, revision.DeepCopy(), client.Preconditions{UID: &revision.UID, ResourceVersion: &revision.ResourceVersion})
 		if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
 			return fmt.Errorf("deleting PackageRevision %s, whose tag was moved: %w", revision.Name, err)

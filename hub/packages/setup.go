@@ -25,19 +25,19 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Options of Setup.
+// Options configures Setup.
 type Options struct {
 	// Workers is how many revisions are reconciled at a time.
 	Workers int
 	// Runtime has the functions that packages can use.
 	Runtime function.Runtime
-	// GitDir is a folder for copies of git repositories. What is in it is deleted.
+	// GitDir is the directory for local copies of git repositories. Its existing contents are deleted.
 	GitDir string
 	// Guard decides what can be published. It may be nil.
 	Guard engine.Guard
 	// InsecureGit allows git repositories without TLS, for tests and demonstrations.
 	InsecureGit bool
-	// Remotes are shared with other controllers. If it is nil, Setup makes its own from GitDir and InsecureGit.
+	// Remotes are shared with other controllers. If it is nil, Setup creates its own from GitDir and InsecureGit.
 	Remotes *git.Remotes
 }
 
@@ -46,19 +46,19 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	if err := addIndexes(ctx, mgr.GetFieldIndexer()); err != nil {
 		return err
 	}
-	stored := &contents{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), recent: bytecache.New[recentKey, content.Files](maxRecent)}
+	store := &contents{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), recent: bytecache.New[recentKey, content.Files](maxRecent)}
 	remotes, err := options.Remotes, error(nil)
 	if remotes == nil {
 		if remotes, err = git.NewRemotes(options.GitDir, options.InsecureGit); err != nil {
 			return err
 		}
 	}
-	remotes.Limit(options.Workers * 3 / 4) // the others are for packages that need no git server
-	inGit := &gitPackages{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), remotes: remotes, now: time.Now}
-	handles := task.Handler{Source: &source{hubClient: mgr.GetClient(), contents: stored, git: inGit}, Runtime: options.Runtime, Merges: merge.NewCache()}
-	r := &Reconciler{hubClient: mgr.GetClient(), engine: &engine.Engine{Tasks: handles, Store: stored, Git: inGit, Guard: options.Guard}, git: inGit, now: time.Now}
-	if err := mgr.Add(&collector{contents: stored, after: collectAfter, every: collectEvery}); err != nil {
-		return fmt.Errorf("adding what deletes old contents: %w", err)
+	remotes.Limit(options.Workers * 3 / 4) // reserve workers for packages that need no git server
+	gitStore := &gitPackages{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), remotes: remotes, now: time.Now}
+	tasks := task.Handler{Source: &source{hubClient: mgr.GetClient(), contents: store, git: gitStore}, Runtime: options.Runtime, Merges: merge.NewCache()}
+	r := &Reconciler{hubClient: mgr.GetClient(), engine: &engine.Engine{Tasks: tasks, Store: store, Git: gitStore, Guard: options.Guard}, git: gitStore, now: time.Now}
+	if err := mgr.Add(&collector{contents: store, after: collectAfter, every: collectEvery}); err != nil {
+		return fmt.Errorf("adding the garbage collector for package contents: %w", err)
 	}
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("packagerevision").
@@ -66,21 +66,21 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 			r.written.Forget(e.Object.GetUID())
 			return false
 		}})).
-		Watches(&v1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(r.related), builder.WithPredicates(concernsOthers())).
-		Watches(&v1alpha1.Repository{}, handler.EnqueueRequestsFromMapFunc(r.revisionsIn), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		Watches(&v1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(r.requestsForRelated), builder.WithPredicates(affectsOtherRevisions())).
+		Watches(&v1alpha1.Repository{}, handler.EnqueueRequestsFromMapFunc(r.requestsForRepository), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WithOptions(controller.Options{MaxConcurrentReconciles: options.Workers}).
 		Complete(r)
 	if err != nil {
-		return fmt.Errorf("setting up the controller of packages: %w", err)
+		return fmt.Errorf("setting up the package controller: %w", err)
 	}
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("repository").
 		For(&v1alpha1.Repository{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&v1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(repositoryRequest), builder.WithPredicates(isPublished())).
-		WithOptions(controller.Options{MaxConcurrentReconciles: options.Workers}). // one that does not answer holds up no other
-		Complete(&RepositoryReconciler{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), git: inGit})
+		WithOptions(controller.Options{MaxConcurrentReconciles: options.Workers}). // an unresponsive server must not block other repositories
+		Complete(&RepositoryReconciler{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), git: gitStore})
 	if err != nil {
-		return fmt.Errorf("setting up the controller of repositories: %w", err)
+		return fmt.Errorf("setting up the Repository controller: %w", err)
 	}
 	return nil
 }
@@ -90,7 +90,8 @@ func repositoryRequest(_ context.Context, object client.Object) []reconcile.Requ
 	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: revision.Namespace, Name: revision.Spec.Repository}}}
 }
 
-// isPublished passes that a revision is published, that a published one is gone, and that somebody else has the number of one, as in git.
+// isPublished passes when a revision is published, when a published revision is deleted, and when a revision loses its
+// number, for example to a tag in git.
 func isPublished() predicate.Predicate {
 	published := func(object client.Object) bool {
 		return packagerevision.IsPublished(object.(*v1alpha1.PackageRevision))
@@ -105,8 +106,8 @@ func isPublished() predicate.Predicate {
 	}
 }
 
-// concernsOthers passes changes of what other revisions depend on.
-func concernsOthers() predicate.Predicate {
+// affectsOtherRevisions passes the changes that other revisions depend on.
+func affectsOtherRevisions() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, after := e.ObjectOld.(*v1alpha1.PackageRevision), e.ObjectNew.(*v1alpha1.PackageRevision)
 		return before.Status.Lifecycle != after.Status.Lifecycle || before.Status.Upstream != after.Status.Upstream ||
@@ -114,7 +115,7 @@ func concernsOthers() predicate.Predicate {
 	}}
 }
 
-func (r *Reconciler) revisionsIn(ctx context.Context, repository client.Object) []reconcile.Request {
+func (r *Reconciler) requestsForRepository(ctx context.Context, repository client.Object) []reconcile.Request {
 	found, err := list(ctx, r.hubClient, repository.GetNamespace(), byRepository, repository.GetName())
 	if err != nil { // only a cache that is shutting down fails to list
 		return nil

@@ -28,31 +28,31 @@ const (
 	maxFindings = 8 << 10
 )
 
-// isFinal reports whether nothing but a change of the spec helps.
+// isFinal reports whether a reason persists until the spec changes.
 func isFinal(reason string) bool {
 	return reason != condition.ReasonWaiting && reason != condition.ReasonProgressing
 }
 
-// noteContents records new contents, and those that they replace.
-func noteContents(status *v1alpha1.PackageRevisionStatus, outcome *engine.Outcome, cause string, now time.Time) {
-	if status.Resources != outcome.Resources {
-		status.History = slices.DeleteFunc(status.History, func(change v1alpha1.Change) bool { return change.Resources == outcome.Resources })
-		status.History = slices.Insert(status.History, 0, v1alpha1.Change{Resources: outcome.Resources, Cause: cause, Time: metav1.NewTime(now)})
+// recordContents records new contents, and those that they replace.
+func recordContents(status *v1alpha1.PackageRevisionStatus, result *engine.Outcome, cause string, now time.Time) {
+	if status.Resources != result.Resources {
+		status.History = slices.DeleteFunc(status.History, func(change v1alpha1.Change) bool { return change.Resources == result.Resources })
+		status.History = slices.Insert(status.History, 0, v1alpha1.Change{Resources: result.Resources, Cause: cause, Time: metav1.NewTime(now)})
 		status.History = status.History[:min(len(status.History), v1alpha1.MaxHistory+1)]
-		status.Resources = outcome.Resources
+		status.Resources = result.Resources
 	}
-	status.UnmetGates, status.Invalid, status.Unusable = outcome.UnmetGates, condition.Message(outcome.Invalid), condition.Message(outcome.Unusable)
+	status.UnmetGates, status.Invalid, status.Unusable = result.UnmetGates, condition.Message(result.Invalid), condition.Message(result.Unusable)
 	status.NotDelivered = nil
-	for _, line := range outcome.NotDelivered {
-		status.NotDelivered = append(status.NotDelivered, cut(line, maxFindings))
+	for _, line := range result.NotDelivered {
+		status.NotDelivered = append(status.NotDelivered, truncate(line, maxFindings))
 	}
-	if outcome.Upstream != "" || outcome.Lock != nil {
-		status.Upstream, status.UpstreamLock = outcome.Upstream, outcome.Lock
+	if result.Upstream != "" || result.Lock != nil {
+		status.Upstream, status.UpstreamLock = result.Upstream, result.Lock
 	}
 }
 
-// noteMergeWarnings keeps the warnings of an upgrade in a condition, because the render status of the contents does not outlast the draft.
-func noteMergeWarnings(status *v1alpha1.PackageRevisionStatus, rendered *v1alpha1.RenderStatus) {
+// recordMergeWarnings keeps the warnings of an upgrade in a condition, because the render status of the contents does not outlast the draft.
+func recordMergeWarnings(status *v1alpha1.PackageRevisionStatus, rendered *v1alpha1.RenderStatus) {
 	if rendered == nil {
 		return
 	}
@@ -75,21 +75,21 @@ func noteMergeWarnings(status *v1alpha1.PackageRevisionStatus, rendered *v1alpha
 	}
 }
 
-// noteReport records what the last change had to say, whether it succeeded or not.
-func noteReport(status *v1alpha1.PackageRevisionStatus, outcome *engine.Outcome, failure error) {
+// recordReport records the conflicts and render failures of the last change.
+func recordReport(status *v1alpha1.PackageRevisionStatus, result *engine.Outcome, failure error) {
 	status.Conflicts, status.ConflictCount = nil, 0
 	if conflict := (*task.ConflictError)(nil); errors.As(failure, &conflict) {
 		status.ConflictCount = int32(len(conflict.Conflicts))
-		for _, one := range conflict.Conflicts[:min(len(conflict.Conflicts), maxConflicts)] {
-			for _, value := range []*string{&one.Base, &one.Ours, &one.Theirs} {
-				*value = cut(*value, maxConflict)
+		for _, item := range conflict.Conflicts[:min(len(conflict.Conflicts), maxConflicts)] {
+			for _, value := range []*string{&item.Base, &item.Ours, &item.Theirs} {
+				*value = truncate(*value, maxConflict)
 			}
-			status.Conflicts = append(status.Conflicts, one)
+			status.Conflicts = append(status.Conflicts, item)
 		}
 	}
 	status.RenderStatus = nil
-	if outcome != nil && outcome.Render != nil && outcome.Render.Error != "" {
-		status.RenderStatus = failuresOf(outcome.Render)
+	if result != nil && result.Render != nil && result.Render.Error != "" {
+		status.RenderStatus = failuresOf(result.Render)
 	}
 }
 
@@ -100,10 +100,10 @@ func failuresOf(rendered *v1alpha1.RenderStatus) *v1alpha1.RenderStatus {
 	return shorten(&failures, maxFindings)
 }
 
-// shorten cuts the texts of functions, which can be of any length, so that all of them take about as many bytes as limit says.
+// shorten truncates the unbounded output of functions to about limit bytes in total.
 func shorten(rendered *v1alpha1.RenderStatus, limit int) *v1alpha1.RenderStatus {
 	take := func(text string) string {
-		text = cut(text, limit/4)
+		text = truncate(text, limit/4)
 		limit -= min(limit, len(text))
 		return text
 	}
@@ -113,8 +113,8 @@ func shorten(rendered *v1alpha1.RenderStatus, limit int) *v1alpha1.RenderStatus 
 		function := &short.Result.Items[i]
 		function.Stderr = take(function.Stderr)
 		for j := range function.Results {
-			const besides = 200 // bytes for the names of object, field and file
-			if limit -= besides; limit <= 0 {
+			const overhead = 200 // bytes for the names of object, field and file
+			if limit -= overhead; limit <= 0 {
 				function.Results = function.Results[:j]
 				break
 			}
@@ -124,20 +124,20 @@ func shorten(rendered *v1alpha1.RenderStatus, limit int) *v1alpha1.RenderStatus 
 	return short
 }
 
-func cut(text string, limit int) string {
+func truncate(text string, limit int) string {
 	if len(text) <= limit {
 		return text
 	}
 	return strings.ToValidUTF8(text[:limit], "") + "…"
 }
 
-// judge sets the conditions. A revision is Ready when everything that its spec asks for was carried out, and it could be proposed.
-func judge(revision *v1alpha1.PackageRevision, failure error) {
+// setConditions sets the conditions. A revision is Ready when its spec is fully processed and it could be proposed.
+func setConditions(revision *v1alpha1.PackageRevision, failure error) {
 	status := &revision.Status
 	status.ObservedGeneration = revision.Generation
-	set := func(kind string, holds bool, reason, message string) {
+	set := func(kind string, isTrue bool, reason, message string) {
 		value := metav1.ConditionFalse
-		if holds {
+		if isTrue {
 			value = metav1.ConditionTrue
 		}
 		meta.SetStatusCondition(&status.Conditions, metav1.Condition{
@@ -156,7 +156,7 @@ func judge(revision *v1alpha1.PackageRevision, failure error) {
 	switch {
 	case failure != nil:
 		set(condition.Ready, false, reasonOf(failure), failure.Error())
-	case dueAfter(revision) != stepNone:
+	case pendingStep(revision) != stepNone:
 		set(condition.Ready, false, condition.ReasonProgressing, "More tasks of the spec are running.")
 	case approval.Reason(revision) != "":
 		set(condition.Ready, false, condition.ReasonApprovalWithdrawn, "it is not published, and its approval is withdrawn: "+approval.Reason(revision))
@@ -167,7 +167,7 @@ func judge(revision *v1alpha1.PackageRevision, failure error) {
 	}
 }
 
-// blocked returns why the contents cannot be proposed, or nothing.
+// blocked returns why the contents cannot be proposed, or empty strings.
 func blocked(status v1alpha1.PackageRevisionStatus) (reason, message string) {
 	switch {
 	case status.RenderStatus != nil:
@@ -182,11 +182,11 @@ func blocked(status v1alpha1.PackageRevisionStatus) (reason, message string) {
 	return "", ""
 }
 
-// dueAfter is the next step once the present one is judged.
-func dueAfter(revision *v1alpha1.PackageRevision) step {
-	judged := *revision
-	judged.Status.Conditions = nil
-	return due(&judged)
+// pendingStep returns the next step, ignoring any failure in the conditions.
+func pendingStep(revision *v1alpha1.PackageRevision) step {
+	cleared := *revision
+	cleared.Status.Conditions = nil
+	return nextStep(&cleared)
 }
 
 func reasonOf(failure error) string {
@@ -201,7 +201,7 @@ func reasonOf(failure error) string {
 	}
 }
 
-// causeOf names what made the contents: the type of the last task.
+// causeOf returns the cause for a history entry: the type of the last task.
 func causeOf(tasks []v1alpha1.Task) string {
 	if len(tasks) == 0 {
 		return string(v1alpha1.TaskTypeInit)

@@ -16,7 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// The rules of the CRD for names, so that a tag that breaks them costs no request with each poll.
+// These rules mirror the CRD's name validation, so that an invalid tag does not cost a request on each poll.
 const maxPackageName, maxWorkspaceName = 120, 45
 
 var (
@@ -31,15 +31,15 @@ const maxListed = 10
 type tagReport struct {
 	// missing are new revisions, for the tags that have none.
 	missing []*v1alpha1.PackageRevision
-	// mended are revisions whose files could not be used, and whose tags lead to another commit now.
-	mended []*v1alpha1.PackageRevision
-	// moved are the other tags that lead to another commit than when they were read.
+	// retagged are unusable revisions whose tags now point to another commit.
+	retagged []*v1alpha1.PackageRevision
+	// moved are the other tags that have moved since they were read.
 	moved []string
-	// Tags are ignored for their form, for their names, or because another revision has the name that theirs would have.
+	// Ignored tags: wrong form, invalid name, or a revision name that is already taken.
 	malformed, invalid, taken []string
 }
 
-// labelOf is the last part of the tag of a revision, such as v3 or v1.2.3.
+// labelOf returns the last part of the tag of a revision, such as v3 or v1.2.3.
 func labelOf(revision *v1alpha1.PackageRevision) string {
 	return cmp.Or(packagerevision.Version(revision), fmt.Sprintf("v%d", revision.Status.Revision))
 }
@@ -67,42 +67,42 @@ func compareTags(repository *v1alpha1.Repository, references map[string]string, 
 		case !packageName.MatchString(name) || len(name) > maxPackageName || len(label) > maxWorkspaceName:
 			report.invalid = append(report.invalid, tag)
 		case revision == nil:
-			if made := published(repository, name, label); names[made.Name] {
+			if imported := revisionForTag(repository, name, label); names[imported.Name] {
 				report.taken = append(report.taken, tag)
 			} else {
-				report.missing = append(report.missing, made)
+				report.missing = append(report.missing, imported)
 			}
 		case revision.Status.SelfLock == nil || revision.Status.SelfLock.Git.Commit == git.CommitOf(references, reference):
 		case revision.Status.Resources == "":
-			report.mended = append(report.mended, revision)
+			report.retagged = append(report.retagged, revision)
 		default:
 			report.moved = append(report.moved, tag)
 		}
 	}
-	// The highest first: who uses the package waits for that one, and takes none of those before it.
+	// Highest first, so that consumers wait for that revision and do not release an earlier one.
 	slices.SortFunc(report.missing, func(a, b *v1alpha1.PackageRevision) int { return cmp.Compare(numberInGit(b), numberInGit(a)) })
 	return report
 }
 
-// published returns the revision for a tag. The hub never deletes the tag of a version, since it does not make such tags.
-func published(repository *v1alpha1.Repository, name, label string) *v1alpha1.PackageRevision {
+// revisionForTag returns the revision for a tag. The hub never deletes version tags, since it does not create them.
+func revisionForTag(repository *v1alpha1.Repository, name, label string) *v1alpha1.PackageRevision {
 	workspace := packagerevision.Workspace(label)
-	made := &v1alpha1.PackageRevision{
+	imported := &v1alpha1.PackageRevision{
 		ObjectMeta: metav1.ObjectMeta{Namespace: repository.Namespace, Name: repository.Name + "." + strings.ReplaceAll(name, "/", ".") + "." + workspace},
 		Spec:       v1alpha1.PackageRevisionSpec{Repository: repository.Name, PackageName: name, WorkspaceName: workspace, Lifecycle: v1alpha1.Published},
 	}
 	if packagerevision.IsVersion(label) {
-		metav1.SetMetaDataAnnotation(&made.ObjectMeta, packagerevision.VersionAnnotation, label)
+		metav1.SetMetaDataAnnotation(&imported.ObjectMeta, packagerevision.VersionAnnotation, label)
 	} else {
-		controllerutil.AddFinalizer(made, v1alpha1.GitFinalizer)
+		controllerutil.AddFinalizer(imported, v1alpha1.GitFinalizer)
 	}
-	return made
+	return imported
 }
 
-// remarks says which tags are not as they should be.
-func (r tagReport) remarks() []string {
-	var said []string
-	add := func(why string, tags []string) {
+// warnings describes the moved and ignored tags.
+func (r tagReport) warnings() []string {
+	var messages []string
+	add := func(heading string, tags []string) {
 		if len(tags) == 0 {
 			return
 		}
@@ -110,11 +110,11 @@ func (r tagReport) remarks() []string {
 		if len(tags) > maxListed {
 			list += fmt.Sprintf(" and %d more", len(tags)-maxListed)
 		}
-		said = append(said, why+": "+list)
+		messages = append(messages, heading+": "+list)
 	}
 	add("tags that were moved since they were published, which changes nothing here", r.moved)
 	add("tags that are ignored, since no package can have these names", r.invalid)
 	add("tags that are ignored, since other PackageRevisions have their names", r.taken)
 	add("tags that are ignored, since they have neither the form PACKAGE/v1 nor PACKAGE/v1.2.3", r.malformed)
-	return said
+	return messages
 }

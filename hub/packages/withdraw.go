@@ -24,14 +24,15 @@ func refusalOf(revision *v1alpha1.PackageRevision, failure error) string {
 	return held.Reason
 }
 
-// freeNumber undoes what was begun to publish a revision whose approval was withdrawn: its tag, its published contents and its number.
+// freeNumber rolls back the partial publication of a revision whose approval was withdrawn: its tag, its published
+// contents and its number.
 func (r *Reconciler) freeNumber(ctx context.Context, revision *v1alpha1.PackageRevision) error {
 	repository, err := r.repositoryOf(ctx, revision)
 	if err != nil {
 		return err
 	}
 	if repository.Spec.Git != nil {
-		// A server that refuses these credentials has not taken the tag either.
+		// A server that refuses these credentials has not accepted the tag either.
 		if err := r.git.remove(ctx, repository, revision); err != nil && !cannotRemove(err) {
 			return task.Retriable(fmt.Errorf("its approval was withdrawn, and the hub has yet to check that git has no tag for it: %w", err))
 		}

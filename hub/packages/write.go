@@ -18,8 +18,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// compare notes what depends on other revisions: how many need this one, and whether it is the latest of its package.
-func (r *Reconciler) compare(ctx context.Context, revision *v1alpha1.PackageRevision) error {
+// updateRelations sets the fields that depend on other revisions: the downstream count and the latest-revision label.
+func (r *Reconciler) updateRelations(ctx context.Context, revision *v1alpha1.PackageRevision) error {
 	needed, fresh := 0, 0
 	for _, name := range []string{revision.Name, publishedName(revision)} {
 		found, err := list(ctx, r.hubClient, revision.Namespace, byUpstream, name)
@@ -52,7 +52,8 @@ func (r *Reconciler) compare(ctx context.Context, revision *v1alpha1.PackageRevi
 	return nil
 }
 
-// write writes what changed: first the label and the finalizer, without which nothing is published in git, then the status.
+// write patches the metadata and then the status, if they changed. The finalizer must be stored before anything is
+// published in git.
 func (r *Reconciler) write(ctx context.Context, before, next *v1alpha1.PackageRevision) error {
 	if approval.Reason(next) == "" {
 		delete(next.Annotations, approval.Annotation)
@@ -88,34 +89,35 @@ func highestPublished(revisions []v1alpha1.PackageRevision) int64 {
 	return number
 }
 
-// wait is how long until the next step. What waits for something else is tried again after as long as it has waited, up to a minute; a
-// change of what it waits for wakes it sooner.
-func (r *Reconciler) wait(revision *v1alpha1.PackageRevision) time.Duration {
+// requeueAfter returns the delay until the next step. A waiting revision backs off by the time that it has waited, up
+// to a minute. Watch events wake it sooner.
+func (r *Reconciler) requeueAfter(revision *v1alpha1.PackageRevision) time.Duration {
 	ready := meta.FindStatusCondition(revision.Status.Conditions, condition.Ready)
 	switch {
 	case ready.Reason == condition.ReasonWaiting, ready.Reason == condition.ReasonUnusable:
 		return min(max(r.now().Sub(ready.LastTransitionTime.Time), time.Second), time.Minute)
-	case due(revision) != stepNone:
+	case nextStep(revision) != stepNone:
 		return time.Millisecond
 	default:
 		return 0
 	}
 }
 
-// removeOld deletes contents that the status does not name any more.
+// removeOld deletes the contents that the status no longer references.
 func (r *Reconciler) removeOld(ctx context.Context, before, next *v1alpha1.PackageRevision) error {
 	kept := contentsOf(next)
-	var failed error
-	for _, name := range sets.List(sets.New(contentsOf(before)...)) { // the history also names the present contents
+	var errs error
+	for _, name := range sets.List(sets.New(contentsOf(before)...)) { // the history also lists the current contents
 		if slices.Contains(kept, name) {
 			continue
 		}
-		failed = errors.Join(failed, r.engine.Store.Delete(ctx, next.Namespace, name))
+		errs = errors.Join(errs, r.engine.Store.Delete(ctx, next.Namespace, name))
 	}
-	return failed
+	return errs
 }
 
-// contentsOf returns the contents that a revision needs: those that it has and had, and what was pushed and is not taken over yet.
+// contentsOf returns the contents that a revision needs: its current contents, its history, and any push that is not
+// rendered yet.
 func contentsOf(revision *v1alpha1.PackageRevision) []string {
 	names := []string{revision.Status.Resources}
 	for _, change := range revision.Status.History {

@@ -10,8 +10,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-func TestANewDraftIsCountedAtOnceIfItsSourceCouldBeDeleted(t *testing.T) {
-	for name, row := range map[string]struct {
+func TestDownstreamCountOfNewDraft(t *testing.T) {
+	for name, tc := range map[string]struct {
 		source, draft     v1alpha1.Lifecycle
 		isOld, hasVariant bool
 		want              int32
@@ -24,27 +24,27 @@ func TestANewDraftIsCountedAtOnceIfItsSourceCouldBeDeleted(t *testing.T) {
 		"an old revision that is used": {source: v1alpha1.Published, isOld: true, hasVariant: true, want: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			revision := func(of, workspace string, status v1alpha1.PackageRevisionStatus) *v1alpha1.PackageRevision {
+			revision := func(pkg, workspace string, status v1alpha1.PackageRevisionStatus) *v1alpha1.PackageRevision {
 				return &v1alpha1.PackageRevision{
-					ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "blueprints." + of + "." + workspace},
-					Spec:       v1alpha1.PackageRevisionSpec{Repository: "blueprints", PackageName: of, WorkspaceName: workspace}, Status: status,
+					ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "blueprints." + pkg + "." + workspace},
+					Spec:       v1alpha1.PackageRevisionSpec{Repository: "blueprints", PackageName: pkg, WorkspaceName: workspace}, Status: status,
 				}
 			}
 			now := metav1.Now()
-			source := revision("web", "first", v1alpha1.PackageRevisionStatus{Lifecycle: row.source, Revision: 1, PublishTimestamp: &now})
-			draft := revision("web", "next", v1alpha1.PackageRevisionStatus{Lifecycle: row.draft})
+			source := revision("web", "first", v1alpha1.PackageRevisionStatus{Lifecycle: tc.source, Revision: 1, PublishTimestamp: &now})
+			draft := revision("web", "next", v1alpha1.PackageRevisionStatus{Lifecycle: tc.draft})
 			draft.Spec.Tasks = []v1alpha1.Task{{Type: v1alpha1.TaskTypeEdit, Edit: &v1alpha1.PackageEditTaskSpec{Source: v1alpha1.PackageRevisionRef{Name: source.Name}}}}
 			builder := fake.NewClientBuilder().WithScheme(newHub(t).Scheme()).WithObjects(source, draft)
-			if row.isOld {
+			if tc.isOld {
 				builder.WithObjects(revision("web", "second", v1alpha1.PackageRevisionStatus{Lifecycle: v1alpha1.Published, Revision: 2, PublishTimestamp: &now}))
 			}
-			if row.hasVariant {
+			if tc.hasVariant {
 				builder.WithObjects(revision("shop", "first", v1alpha1.PackageRevisionStatus{Lifecycle: v1alpha1.Published, Upstream: source.Name}))
 			}
 			testkit.Must(t, addIndexes(t.Context(), index{builder}))
-			testkit.Must(t, (&Reconciler{hubClient: builder.Build()}).compare(t.Context(), source))
-			if source.Status.Downstreams != row.want {
-				t.Errorf("got %d downstreams, want %d", source.Status.Downstreams, row.want)
+			testkit.Must(t, (&Reconciler{hubClient: builder.Build()}).updateRelations(t.Context(), source))
+			if source.Status.Downstreams != tc.want {
+				t.Errorf("got %d downstreams, want %d", source.Status.Downstreams, tc.want)
 			}
 		})
 	}
@@ -55,7 +55,7 @@ func TestOldContentsAreDeletedOnce(t *testing.T) {
 	published := draft.DeepCopy()
 	draft.Status = v1alpha1.PackageRevisionStatus{Resources: "present", History: []v1alpha1.Change{{Resources: "present"}, {Resources: "earlier"}}}
 	published.Status.Resources = "blueprints.web.v1"
-	hub := &mortal{WithWatch: newHub(t)}
+	hub := &crashingHub{WithWatch: newHub(t)}
 	testkit.Must(t, newProcess(t, hub.client()).removeOld(t.Context(), draft, published))
 	if hub.writes != 2 {
 		t.Errorf("two contents are deleted with %d requests", hub.writes)

@@ -13,33 +13,33 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// step is what a revision needs next.
+// step is one unit of work on a revision.
 type step int
 
 const (
-	// stepNone: the revision is as its spec says, or waits for a change of it.
+	// stepNone means that the revision matches its spec, or waits for a spec change.
 	stepNone step = iota
-	// stepCreate carries out the first tasks.
+	// stepCreate runs the initial tasks.
 	stepCreate
 	// stepImport reads a revision that was found published in git.
 	stepImport
-	// stepTasks carries out tasks that were added.
+	// stepTasks runs appended tasks.
 	stepTasks
-	// stepResources renders what was pushed.
+	// stepResources renders pushed contents.
 	stepResources
-	// stepNumber chooses the number of a revision that is to be published. It is noted before it is used, so that a hub that is killed in
-	// between goes on with the same one.
+	// stepNumber assigns the revision number. It is stored before it is used, so that a restarted hub continues with
+	// the same number.
 	stepNumber
 	// stepPublish publishes the revision.
 	stepPublish
-	// stepFreeNumber gives the number back if the approval was withdrawn in between.
+	// stepFreeNumber releases the number if the approval was withdrawn before publication.
 	stepFreeNumber
 	// stepLifecycle moves the revision to another stage, which changes nothing else.
 	stepLifecycle
 )
 
-// due returns the next step. What failed at this generation of the spec, and cannot pass by itself, is not tried again.
-func due(revision *v1alpha1.PackageRevision) step {
+// nextStep returns the next step. A permanent failure is not retried until the generation changes.
+func nextStep(revision *v1alpha1.PackageRevision) step {
 	spec, status := revision.Spec, revision.Status
 	ready := meta.FindStatusCondition(status.Conditions, condition.Ready)
 	if status.ObservedGeneration == revision.Generation && ready != nil && ready.Status == metav1.ConditionFalse && isFinal(ready.Reason) {
@@ -67,17 +67,17 @@ func due(revision *v1alpha1.PackageRevision) step {
 	}
 }
 
-// hashTasks names a list of tasks, so that a change of those that were carried out is noticed.
+// hashTasks hashes a list of tasks, to detect edits of completed tasks.
 func hashTasks(tasks []v1alpha1.Task) string {
 	text, err := json.Marshal(tasks)
-	if err != nil { // the types have nothing that JSON has not
+	if err != nil { // unreachable: all field types are serializable
 		panic(err)
 	}
 	sum := sha256.Sum256(text)
 	return hex.EncodeToString(sum[:8])
 }
 
-// checkHistory refuses a list of tasks in which those that were carried out are others than they were.
+// checkHistory returns an error if completed tasks were edited or removed.
 func checkHistory(revision *v1alpha1.PackageRevision) error {
 	tasks, done := revision.Spec.Tasks, int(revision.Status.Tasks)
 	switch {

@@ -29,52 +29,53 @@ import (
 
 var errKilled = errors.New("killed")
 
-// mortal is a hub whose process is killed at one of its writes: before the API server gets it, or before the answer arrives.
-type mortal struct {
+// crashingHub simulates a hub process that is killed at one of its writes, either before the request or before the
+// response.
+type crashingHub struct {
 	client.WithWatch
 	writes, killedAt int
 	after            bool
 }
 
-func (m *mortal) write(do func() error) error {
-	m.writes++
-	if m.killedAt > 0 && m.writes > m.killedAt || m.writes == m.killedAt && !m.after {
+func (h *crashingHub) write(do func() error) error {
+	h.writes++
+	if h.killedAt > 0 && h.writes > h.killedAt || h.writes == h.killedAt && !h.after {
 		return errKilled
 	}
-	if err := do(); err != nil || m.writes != m.killedAt {
+	if err := do(); err != nil || h.writes != h.killedAt {
 		return err
 	}
 	return errKilled
 }
 
-func (m *mortal) client() client.Client {
-	return interceptor.NewClient(m.WithWatch, interceptor.Funcs{
+func (h *crashingHub) client() client.Client {
+	return interceptor.NewClient(h.WithWatch, interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, object client.Object, options ...client.CreateOption) error {
-			return m.write(func() error { return c.Create(ctx, object, options...) })
+			return h.write(func() error { return c.Create(ctx, object, options...) })
 		},
 		Patch: func(ctx context.Context, c client.WithWatch, object client.Object, patch client.Patch, options ...client.PatchOption) error {
-			return m.write(func() error { return c.Patch(ctx, object, patch, options...) })
+			return h.write(func() error { return c.Patch(ctx, object, patch, options...) })
 		},
 		Delete: func(ctx context.Context, c client.WithWatch, object client.Object, options ...client.DeleteOption) error {
-			return m.write(func() error { return c.Delete(ctx, object, options...) })
+			return h.write(func() error { return c.Delete(ctx, object, options...) })
 		},
 		SubResourcePatch: func(ctx context.Context, c client.Client, name string, object client.Object, patch client.Patch, options ...client.SubResourcePatchOption) error {
-			return m.write(func() error { return c.SubResource(name).Patch(ctx, object, patch, options...) })
+			return h.write(func() error { return c.SubResource(name).Patch(ctx, object, patch, options...) })
 		},
 	})
 }
 
-// newProcess is a hub that knows nothing but what is written.
+// newProcess returns a reconciler without in-memory state, as after a restart.
 func newProcess(t *testing.T, hubClient client.Client) *Reconciler {
 	t.Helper()
 	remotes, err := git.NewRemotes(t.TempDir(), true)
 	if err != nil {
 		t.Fatal(err)
 	}
-	stored := &contents{hubClient: hubClient, hubReader: hubClient, recent: bytecache.NewLasting[recentKey, content.Files](maxRecent)}
-	inGit := &gitPackages{hubClient: hubClient, hubReader: hubClient, remotes: remotes, now: time.Now}
-	handles := task.Handler{Source: &source{hubClient: hubClient, contents: stored, git: inGit}, Runtime: function.Builtin{}}
-	return &Reconciler{hubClient: hubClient, engine: &engine.Engine{Tasks: handles, Store: stored, Git: inGit}, git: inGit, now: time.Now}
+	store := &contents{hubClient: hubClient, hubReader: hubClient, recent: bytecache.NewLasting[recentKey, content.Files](maxRecent)}
+	gitStore := &gitPackages{hubClient: hubClient, hubReader: hubClient, remotes: remotes, now: time.Now}
+	tasks := task.Handler{Source: &source{hubClient: hubClient, contents: store, git: gitStore}, Runtime: function.Builtin{}}
+	return &Reconciler{hubClient: hubClient, engine: &engine.Engine{Tasks: tasks, Store: store, Git: gitStore}, git: gitStore, now: time.Now}
 }
 
 type index struct{ fake *fake.ClientBuilder }
@@ -98,13 +99,13 @@ func startGit(t *testing.T) *gitserver.Server {
 	return server
 }
 
-// A hub that is killed at any write, from the first task to the publication in git, leaves nothing half-made and does nothing twice.
-func TestAHubIsKilledAtEachWrite(t *testing.T) {
+// A crash at any write, from the first task to the publication in git, leaves no partial or duplicate result.
+func TestCrashAtEachWrite(t *testing.T) {
 	server := startGit(t)
 	for _, after := range []bool{false, true} {
 		for killedAt := 1; ; killedAt++ {
 			name := fmt.Sprintf("%d-%t", killedAt, after)
-			if writes := publishWithAKill(t, server, name, killedAt, after); writes < killedAt {
+			if writes := publishWithCrash(t, server, name, killedAt, after); writes < killedAt {
 				if killedAt < 8 {
 					t.Errorf("a revision is made and published with %d writes", writes)
 				}
@@ -114,15 +115,15 @@ func TestAHubIsKilledAtEachWrite(t *testing.T) {
 	}
 }
 
-// publishWithAKill makes and publishes a revision, and returns how many writes the first process came to.
-func publishWithAKill(t *testing.T, server *gitserver.Server, name string, killedAt int, after bool) int {
+// publishWithCrash creates and publishes a revision, and returns the number of writes that the first process attempted.
+func publishWithCrash(t *testing.T, server *gitserver.Server, name string, killedAt int, after bool) int {
 	t.Helper()
-	hub := hubWithADraft(t, server, name)
+	hub := hubWithDraft(t, server, name)
 	hub.killedAt, hub.after = killedAt, after
 	process := newProcess(t, hub.client())
 	writes := 0
 	for _, next := range []v1alpha1.Lifecycle{v1alpha1.Draft, v1alpha1.Proposed, v1alpha1.Published} {
-		move(t, hub, next)
+		setLifecycle(t, hub, next)
 		for {
 			err := settle(t, process)
 			if errors.Is(err, errKilled) {
@@ -145,8 +146,8 @@ func publishWithAKill(t *testing.T, server *gitserver.Server, name string, kille
 
 var draftKey = client.ObjectKey{Namespace: "team", Name: "blueprints.web.main"}
 
-// hubWithADraft has a new revision in a Repository in git.
-func hubWithADraft(t *testing.T, server *gitserver.Server, name string) *mortal {
+// hubWithDraft returns a hub with a new revision in a git Repository.
+func hubWithDraft(t *testing.T, server *gitserver.Server, name string) *crashingHub {
 	t.Helper()
 	url, err := server.Create(t.Context(), name)
 	if err != nil {
@@ -168,11 +169,11 @@ func hubWithADraft(t *testing.T, server *gitserver.Server, name string) *mortal 
 	if err := addIndexes(t.Context(), index{builder}); err != nil {
 		t.Fatal(err)
 	}
-	return &mortal{WithWatch: builder.Build()}
+	return &crashingHub{WithWatch: builder.Build()}
 }
 
-// move asks for the next stage of the draft, as people do.
-func move(t *testing.T, hub client.Client, next v1alpha1.Lifecycle) {
+// setLifecycle requests the draft's next lifecycle stage, as a user would.
+func setLifecycle(t *testing.T, hub client.Client, next v1alpha1.Lifecycle) {
 	t.Helper()
 	revision := &v1alpha1.PackageRevision{}
 	if err := hub.Get(t.Context(), draftKey, revision); err != nil {
@@ -196,20 +197,20 @@ func settle(t *testing.T, process *Reconciler) error {
 	}
 }
 
-// A revision that is deleted while it is published takes its tag with it, and does not come back from git.
-func TestARevisionIsDeletedWhileItIsPublished(t *testing.T) {
+// Deleting a revision during its publication also deletes its tag, so that it is not imported again.
+func TestDeleteDuringPublish(t *testing.T) {
 	server := startGit(t)
 	for killedAt := 1; ; killedAt++ {
 		name := fmt.Sprint("deleted-", killedAt)
-		hub := hubWithADraft(t, server, name)
+		hub := hubWithDraft(t, server, name)
 		process := newProcess(t, hub.client())
 		for _, next := range []v1alpha1.Lifecycle{v1alpha1.Draft, v1alpha1.Proposed} {
-			move(t, hub, next)
+			setLifecycle(t, hub, next)
 			if err := settle(t, process); err != nil {
 				t.Fatal(err)
 			}
 		}
-		move(t, hub, v1alpha1.Published)
+		setLifecycle(t, hub, v1alpha1.Published)
 		hub.writes, hub.killedAt = 0, killedAt
 		err := settle(t, process)
 		if err != nil && !errors.Is(err, errKilled) {
@@ -223,7 +224,7 @@ func TestARevisionIsDeletedWhileItIsPublished(t *testing.T) {
 			t.Fatal(err)
 		}
 		if tags, err := server.Git(t.Context(), name, "tag"); err != nil || tags != "" {
-			t.Errorf("killed at write %d: git has the tag %q still: %v", killedAt, tags, err)
+			t.Errorf("killed at write %d: git still has the tag %q: %v", killedAt, tags, err)
 		}
 		if err := hub.Get(t.Context(), draftKey, &v1alpha1.PackageRevision{}); !apierrors.IsNotFound(err) {
 			t.Errorf("killed at write %d: the revision stays: %v", killedAt, err)
@@ -235,12 +236,12 @@ func TestARevisionIsDeletedWhileItIsPublished(t *testing.T) {
 }
 
 // A revision that is deleted while the credentials are missing stays until its tag is gone: otherwise it would come back from git.
-func TestADeletedRevisionWaitsForTheCredentials(t *testing.T) {
+func TestDeletionWaitsForCredentials(t *testing.T) {
 	server := startGit(t)
-	hub := hubWithADraft(t, server, "blueprints")
+	hub := hubWithDraft(t, server, "blueprints")
 	process := newProcess(t, hub.client())
 	for _, next := range []v1alpha1.Lifecycle{v1alpha1.Draft, v1alpha1.Proposed, v1alpha1.Published} {
-		move(t, hub, next)
+		setLifecycle(t, hub, next)
 		if err := settle(t, process); err != nil {
 			t.Fatal(err)
 		}
@@ -255,7 +256,7 @@ func TestADeletedRevisionWaitsForTheCredentials(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := settle(t, process); !apierrors.IsNotFound(err) {
-		t.Errorf("without the Secret it gives %v", err)
+		t.Errorf("without the Secret: got %v", err)
 	}
 	if err := hub.Get(t.Context(), draftKey, revision); err != nil {
 		t.Errorf("the revision is gone, and its tag is not: %v", err)
@@ -267,7 +268,7 @@ func TestADeletedRevisionWaitsForTheCredentials(t *testing.T) {
 		t.Fatal(err)
 	}
 	if tags, err := server.Git(t.Context(), "blueprints", "tag"); err != nil || tags != "" {
-		t.Errorf("git has the tag %q still: %v", tags, err)
+		t.Errorf("git still has the tag %q: %v", tags, err)
 	}
 }
 
@@ -283,7 +284,7 @@ func checkPublished(t *testing.T, server *gitserver.Server, name string, hub cli
 	if err := hub.List(t.Context(), contents); err != nil {
 		t.Fatal(err)
 	}
-	if len(contents.Items) > 2 { // old contents that were just to be deleted go with the next start
+	if len(contents.Items) > 2 { // leftover old contents are collected after the next start
 		t.Errorf("killed at %s: there are %d contents", name, len(contents.Items))
 	}
 	commits, err := server.Git(t.Context(), name, "rev-list", "--count", "--all")
