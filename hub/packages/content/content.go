@@ -1,4 +1,5 @@
-// Package content has the files of a package, and the resources in them. It forwards to internal/packages/content, which documents the methods.
+// Package content holds the files of a package and the resources in them. Start at Files and Load. It forwards to
+// internal/packages/content, which documents the methods.
 package content
 
 import (
@@ -30,12 +31,12 @@ func Pack(files Files) (packed []byte, err error) {
 	return content.Pack(files)
 }
 
-// Of returns the files that stored contents have. It fails for contents that are stored in chunks.
+// Of returns the files in stored contents. It fails for chunked contents.
 func Of(stored *v1alpha1.PackageRevisionResources) (Files, error) {
 	return content.Of(stored)
 }
 
-// Unpack returns the files that Archive or Pack has packed. It ends early where an archive expands to more than a package can be.
+// Unpack reverses Archive and Pack. It aborts if an archive expands beyond the package size limit.
 func Unpack(archive []byte) (Files, error) {
 	return content.Unpack(archive)
 }
@@ -43,12 +44,12 @@ func Unpack(archive []byte) (Files, error) {
 // KptfileVersion is the version of Kptfiles that packages are written in.
 const KptfileVersion = content.KptfileVersion
 
-// Check refuses files that cannot be a package. Its error names the file, and the line where there is one.
+// Check validates the files of a package. Its error names the file and, if known, the line.
 func Check(files Files) error {
 	return content.Check(files)
 }
 
-// Load returns the Kubernetes objects of a package, after the same checks.
+// Load runs Check and returns the Kubernetes objects of a package.
 func Load(files Files) ([]*Resource, error) {
 	return content.Load(files)
 }
@@ -75,7 +76,7 @@ const (
 	PathAnnotation = content.PathAnnotation
 )
 
-// Role is what a file is to its package.
+// Role classifies a file within its package.
 type Role = content.Role
 
 // The roles of files. Only manifests and sources are parsed.
@@ -100,7 +101,7 @@ func IsManifestName(name string) bool {
 	return content.IsManifestName(name)
 }
 
-// IsClutter reports whether macOS made the file for itself: .DS_Store, or the attributes of another file.
+// IsClutter reports whether a file is macOS metadata: .DS_Store, or the attributes of another file.
 func IsClutter(name, data string) bool {
 	return content.IsClutter(name, data)
 }
@@ -112,7 +113,7 @@ const ExecutablesFile = content.ExecutablesFile
 // KptfileName is the name of the file that makes a folder a package.
 const KptfileName = content.KptfileName
 
-// ContextFile is the file in which functions read what package they are run for.
+// ContextFile tells functions which package they run for.
 const ContextFile = content.ContextFile
 
 // Resource is one Kubernetes object of a package.
@@ -124,12 +125,13 @@ func Parse(file, text string) ([]*Resource, error) {
 }
 
 const (
-	// MaxPath bounds a path such as spec.ports[0].name, in bytes. What works on a document keeps a path for each level that it is in.
+	// MaxPath bounds a field path such as spec.ports[0].name, in bytes. Code that walks a document keeps one path per
+	// level.
 	MaxPath = content.MaxPath
 )
 
-// Indentation is about how much space stands before the comments of a value and its lines after the first, once it is written at a depth. The text
-// that it was read from may have none, where the value is in brackets.
+// Indentation estimates the bytes of indentation that a value's comments and continuation lines need when it is written
+// at a depth. Source text in flow style may have none.
 func Indentation(node *yaml.Node, depth int) int {
 	return content.Indentation(node, depth)
 }
