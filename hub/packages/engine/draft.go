@@ -6,12 +6,12 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 )
 
-// draft is the workspace of one change. Nobody else sees it.
+// draft is the private workspace of one change.
 type draft struct {
 	files content.Files
 }
 
-// GetResources returns the files, which may be changed.
+// GetResources returns a copy of the files.
 func (d *draft) GetResources() content.Files { return maps.Clone(d.files) }
 
 // UpdateResources replaces the files.

@@ -1,8 +1,3 @@
-// Package engine decides when the tasks of a package revision run, on which draft, and what becomes of it. What a task does is up to the
-// Task Handler.
-//
-// engine.go has the three ways in which contents change, draft.go the workspace that they change in, lifecycle.go the stages of a
-// revision, and publish.go the last of them.
 package engine
 
 import (
@@ -18,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// TaskHandler transforms drafts. It knows nothing of lifecycles and storage.
+// TaskHandler transforms drafts. It is independent of lifecycles and storage.
 type TaskHandler interface {
 	ApplyTask(ctx context.Context, draft task.Draft, tasks []v1alpha1.Task, config task.Config) (*task.Report, error)
 	DoPRMutations(ctx context.Context, draft task.Draft, old, desired []v1alpha1.Task, config task.Config) (*task.Report, error)
@@ -29,22 +24,22 @@ type TaskHandler interface {
 type Store interface {
 	Get(ctx context.Context, namespace, name string) (content.Files, error)
 	Put(ctx context.Context, revision *v1alpha1.PackageRevision, files content.Files, status *v1alpha1.RenderStatus) (name string, err error)
-	// PutPublished stores files under the number in the revision's status. It returns ErrNumberTaken where another revision has it.
+	// PutPublished stores files under the number in the revision's status. It returns ErrNumberTaken if another revision has it.
 	PutPublished(ctx context.Context, revision *v1alpha1.PackageRevision, files content.Files) (name string, err error)
 	Delete(ctx context.Context, namespace, name string) error
 }
 
-// Guard decides on behalf of those who use packages.
+// Guard lets the consumers of a package veto its revisions.
 type Guard interface {
-	// Check returns why files cannot be used, so that the revision cannot be proposed, or nothing.
+	// Check returns why the files are unusable, or "". An unusable revision cannot be proposed.
 	Check(ctx context.Context, revision *v1alpha1.PackageRevision, files content.Files) (string, error)
-	// Hold returns why an approved revision cannot be published now, or nothing. It is asked before the revision gets its number, so that one that is held
-	// has none, and again before it is published.
+	// Hold returns why an approved revision cannot be published now, or "". It is called before numbering, so that a
+	// held revision takes no number, and again before publishing.
 	Hold(ctx context.Context, revision *v1alpha1.PackageRevision) (string, error)
 }
 
-// Engine makes the contents of package revisions. An error leaves nothing behind: the draft is in memory, and contents count only once the
-// status of the revision names them.
+// Engine produces the contents of package revisions. An error has no side effects: the draft is in memory, and stored
+// contents take effect only when the revision's status references them.
 type Engine struct {
 	Tasks TaskHandler
 	Store Store
@@ -53,7 +48,7 @@ type Engine struct {
 	Guard Guard
 }
 
-// Outcome is what came of a change.
+// Outcome is the result of a change.
 type Outcome struct {
 	task.Report
 	// Resources is the name of the new contents, and empty if there are none.
@@ -62,16 +57,16 @@ type Outcome struct {
 	UnmetGates []string
 	// Invalid names an object that an API server would refuse, if there is one.
 	Invalid string
-	// Unusable is why the contents cannot be used as they are, if they cannot.
+	// Unusable is the guard's reason for rejecting the contents, if any.
 	Unusable string
 	// NotDelivered names the files that a Space does not deliver, grouped by reason.
 	NotDelivered []string
-	// Time is when an imported revision was published, and Order is that of Imported.
+	// Time and Order are copied from Imported for an imported revision.
 	Time  time.Time
 	Order string
 }
 
-// CreatePackageRevision carries out all tasks of a new revision, or none.
+// CreatePackageRevision runs the tasks of a new revision atomically.
 func (e *Engine) CreatePackageRevision(ctx context.Context, repository *v1alpha1.Repository, revision *v1alpha1.PackageRevision) (*Outcome, error) {
 	draft, config, tasks := &draft{}, configOf(repository, revision), revision.Spec.Tasks
 	report, err := e.Tasks.ApplyTask(ctx, draft, tasks, config)
@@ -84,7 +79,7 @@ func (e *Engine) CreatePackageRevision(ctx context.Context, repository *v1alpha1
 	return e.closeDraft(ctx, revision, draft, report, err)
 }
 
-// UpdatePackageRevision carries out the tasks that are new, all or none.
+// UpdatePackageRevision runs the newly appended tasks atomically.
 func (e *Engine) UpdatePackageRevision(ctx context.Context, repository *v1alpha1.Repository, revision *v1alpha1.PackageRevision) (*Outcome, error) {
 	if err := checkDraft(revision); err != nil {
 		return nil, err
@@ -98,7 +93,7 @@ func (e *Engine) UpdatePackageRevision(ctx context.Context, repository *v1alpha1
 	return e.closeDraft(ctx, revision, draft, report, err)
 }
 
-// UpdatePackageResources renders the files that a client pushed, in place of those that the revision has.
+// UpdatePackageResources renders pushed files, and replaces the revision's contents with them.
 func (e *Engine) UpdatePackageResources(ctx context.Context, revision *v1alpha1.PackageRevision) (*Outcome, error) {
 	if err := checkDraft(revision); err != nil {
 		return nil, err
@@ -132,11 +127,11 @@ func (e *Engine) closeDraft(ctx context.Context, revision *v1alpha1.PackageRevis
 	if failure != nil {
 		return outcome, failure
 	}
-	read, err := kptfile.Read(draft.files)
+	parsed, err := kptfile.Read(draft.files)
 	if err != nil {
 		return outcome, fmt.Errorf("the package has no valid Kptfile: %w", err)
 	}
-	outcome.UnmetGates = read.UnmetGates()
+	outcome.UnmetGates = parsed.UnmetGates()
 	if err := outcome.validate(ctx, draft.files); err != nil {
 		return outcome, err
 	}
@@ -149,7 +144,7 @@ func (e *Engine) closeDraft(ctx context.Context, revision *v1alpha1.PackageRevis
 	return outcome, err
 }
 
-// CheckAgain tells whether the contents of a draft can be used by now.
+// CheckAgain repeats the guard's check of a draft's contents.
 func (e *Engine) CheckAgain(ctx context.Context, revision *v1alpha1.PackageRevision) (unusable string, err error) {
 	draft, err := e.openDraft(ctx, revision)
 	if err != nil {

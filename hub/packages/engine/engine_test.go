@@ -18,7 +18,7 @@ import (
 
 var errTask = errors.New("the task failed")
 
-// handler notes what it is asked for, and fails at one of its calls.
+// handler is a fake TaskHandler that records its calls, and can fail one of them.
 type handler struct {
 	calls   []string
 	fails   string
@@ -58,10 +58,10 @@ func (h *handler) DoPRResourceMutations(_ context.Context, draft task.Draft, _ c
 	return report.Render, err
 }
 
-// store is a map, and fails to write where it is full.
+// store is an in-memory Store.
 type store struct {
 	contents map[string]content.Files
-	// stuck keeps it from deleting.
+	// full makes writes fail, and stuck makes deletions fail.
 	full, stuck bool
 }
 
@@ -93,28 +93,28 @@ func (s *store) Delete(_ context.Context, _, name string) error {
 	return nil
 }
 
-// takenGit has every number for somebody else.
+// takenGit reports every number as taken.
 type takenGit struct{ engine.Git }
 
 func (takenGit) Publish(context.Context, *v1alpha1.Repository, *v1alpha1.PackageRevision, content.Files) (*v1alpha1.Locator, error) {
 	return nil, engine.ErrNumberTaken
 }
 
-// A number that somebody else has in git is not kept on the hub either, where that revision needs it.
-func TestANumberThatIsTakenInGitIsFreeOnTheHub(t *testing.T) {
-	kept := &store{stuck: true, contents: map[string]content.Files{"present": {"a": "1"}}}
+// A number that is taken in git is released on the hub, because the import of that revision needs it.
+func TestNumberTakenInGitIsReleased(t *testing.T) {
+	storage := &store{stuck: true, contents: map[string]content.Files{"present": {"a": "1"}}}
 	revision := revisionWith("Proposed", 1, "init")
 	revision.Spec.Approval = &v1alpha1.Approval{By: "bob", Resources: "present"}
 	repository := &v1alpha1.Repository{Spec: v1alpha1.RepositorySpec{Type: v1alpha1.RepositoryTypeGit}}
-	publisher := &engine.Engine{Store: kept, Git: takenGit{}}
+	publisher := &engine.Engine{Store: storage, Git: takenGit{}}
 	_, err := publisher.PublishPackageRevision(t.Context(), repository, revision)
 	if !errors.As(err, new(task.RetriableError)) || errors.Is(err, engine.ErrNumberTaken) {
-		t.Errorf("it gives the number up before that is free: %v", err)
+		t.Errorf("want a retriable error until the contents are deleted, got %v", err)
 	}
-	kept.stuck = false
+	storage.stuck = false
 	_, err = publisher.PublishPackageRevision(t.Context(), repository, revision)
-	if !errors.Is(err, engine.ErrNumberTaken) || len(kept.contents) != 1 {
-		t.Errorf("it gives %v, and leaves %d contents", err, len(kept.contents))
+	if !errors.Is(err, engine.ErrNumberTaken) || len(storage.contents) != 1 {
+		t.Errorf("got %v and %d contents", err, len(storage.contents))
 	}
 }
 
@@ -128,8 +128,8 @@ func revisionWith(lifecycle v1alpha1.Lifecycle, done int32, types ...v1alpha1.Ta
 	return revision
 }
 
-// The engine runs what is new, once and in order, and stores the result of all or of none.
-func TestWhatTheEngineAsksTheHandlerFor(t *testing.T) {
+// The engine runs new tasks once and in order, and stores the result only if all succeed.
+func TestHandlerCalls(t *testing.T) {
 	repository := &v1alpha1.Repository{}
 	create := func(e *engine.Engine, revision *v1alpha1.PackageRevision) (*engine.Outcome, error) {
 		return e.CreatePackageRevision(t.Context(), repository, revision)
@@ -150,49 +150,49 @@ func TestWhatTheEngineAsksTheHandlerFor(t *testing.T) {
 	}{
 		"Create":               {do: create, revision: revisionWith("Draft", 0, "init"), calls: []string{"ApplyTask init"}},
 		"CreateWithThreeTasks": {do: create, revision: revisionWith("Draft", 0, "init", "clone", "render"), calls: []string{"ApplyTask init", "DoPRMutations clone render"}},
-		"Row4TheTaskFails":     {do: create, revision: revisionWith("Draft", 0, "init", "clone"), fails: "ApplyTask", calls: []string{"ApplyTask init"}, err: errTask.Error()},
-		"TheSecondTaskFails":   {do: create, revision: revisionWith("Draft", 0, "init", "clone"), fails: "DoPR", calls: []string{"ApplyTask init", "DoPRMutations clone"}, err: errTask.Error()},
-		"Row6ItCannotBeStored": {do: create, revision: revisionWith("Draft", 0, "init"), full: true, calls: []string{"ApplyTask init"}, err: "the store is full"},
+		"FirstTaskFails":       {do: create, revision: revisionWith("Draft", 0, "init", "clone"), fails: "ApplyTask", calls: []string{"ApplyTask init"}, err: errTask.Error()},
+		"SecondTaskFails":      {do: create, revision: revisionWith("Draft", 0, "init", "clone"), fails: "DoPR", calls: []string{"ApplyTask init", "DoPRMutations clone"}, err: errTask.Error()},
+		"StoreFails":           {do: create, revision: revisionWith("Draft", 0, "init"), full: true, calls: []string{"ApplyTask init"}, err: "the store is full"},
 		"Update":               {do: update, revision: revisionWith("Draft", 1, "init", "render"), calls: []string{"DoPRMutations render"}},
-		"Row42UpdatePublished": {do: update, revision: revisionWith("Published", 1, "init", "render"), err: "only a Draft can be changed"},
+		"UpdatePublished":      {do: update, revision: revisionWith("Published", 1, "init", "render"), err: "only a Draft can be changed"},
 		"Push":                 {do: push, revision: revisionWith("Draft", 1, "init"), calls: []string{"DoPRResourceMutations"}},
-		"Row40PushProposed":    {do: push, revision: revisionWith("Proposed", 1, "init"), err: "only a Draft can be changed"},
-		"Row37PushFails":       {do: push, revision: revisionWith("Draft", 1, "init"), fails: "DoPRResource", calls: []string{"DoPRResourceMutations"}, err: errTask.Error()},
+		"PushProposed":         {do: push, revision: revisionWith("Proposed", 1, "init"), err: "only a Draft can be changed"},
+		"PushFails":            {do: push, revision: revisionWith("Draft", 1, "init"), fails: "DoPRResource", calls: []string{"DoPRResourceMutations"}, err: errTask.Error()},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tasks := &handler{fails: test.fails, failure: errTask}
-			kept := &store{full: test.full, contents: map[string]content.Files{"present": {"a": "1"}, "pushed": {"a": "2"}}}
-			outcome, err := test.do(&engine.Engine{Tasks: tasks, Store: kept}, test.revision)
+			storage := &store{full: test.full, contents: map[string]content.Files{"present": {"a": "1"}, "pushed": {"a": "2"}}}
+			outcome, err := test.do(&engine.Engine{Tasks: tasks, Store: storage}, test.revision)
 			if diff := cmp.Diff(test.calls, tasks.calls); diff != "" {
 				t.Errorf("calls (-want +got):\n%s", diff)
 			}
 			if test.err != "" {
-				if err == nil || !strings.Contains(err.Error(), test.err) || len(kept.contents) != 2 {
-					t.Errorf("error %v with %d contents, want %q", err, len(kept.contents), test.err)
+				if err == nil || !strings.Contains(err.Error(), test.err) || len(storage.contents) != 2 {
+					t.Errorf("error %v with %d contents, want %q", err, len(storage.contents), test.err)
 				}
 				return
 			}
-			if err != nil || kept.contents[outcome.Resources] == nil {
-				t.Errorf("it gives %+v: %v", outcome, err)
+			if err != nil || storage.contents[outcome.Resources] == nil {
+				t.Errorf("got %+v: %v", outcome, err)
 			}
 		})
 	}
 }
 
-// A draft keeps what its functions refuse, but waits for those that could not look at it.
-func TestWhatIsNotRenderedYetIsNotKept(t *testing.T) {
+// With RenderFailureKeep, a draft keeps files that its functions reject, but not after a transient failure.
+func TestTransientRenderFailureIsNotKept(t *testing.T) {
 	for failure, isKept := range map[error]bool{errTask: true, &function.UnavailableError{}: false, context.DeadlineExceeded: false} {
 		revision := revisionWith("Draft", 1, "init")
 		revision.Spec.OnRenderFailure = v1alpha1.RenderFailureKeep
-		kept := &store{contents: map[string]content.Files{"pushed": {"Kptfile": "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata: {name: web}\n"}}}
-		_, err := (&engine.Engine{Tasks: &handler{fails: "DoPRResource", failure: failure}, Store: kept}).UpdatePackageResources(t.Context(), revision)
-		if isKept && err != nil || !isKept && !errors.Is(err, failure) || isKept != (len(kept.contents) == 2) {
-			t.Errorf("%T gives %v, with %d contents", failure, err, len(kept.contents))
+		storage := &store{contents: map[string]content.Files{"pushed": {"Kptfile": "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata: {name: web}\n"}}}
+		_, err := (&engine.Engine{Tasks: &handler{fails: "DoPRResource", failure: failure}, Store: storage}).UpdatePackageResources(t.Context(), revision)
+		if isKept && err != nil || !isKept && !errors.Is(err, failure) || isKept != (len(storage.contents) == 2) {
+			t.Errorf("%T: got %v, with %d contents", failure, err, len(storage.contents))
 		}
 	}
 }
 
-func TestRow44Transitions(t *testing.T) {
+func TestCheckTransition(t *testing.T) {
 	stages := []v1alpha1.Lifecycle{v1alpha1.Draft, v1alpha1.Proposed, v1alpha1.Published, v1alpha1.DeletionProposed}
 	allowed := []string{"Draft Proposed", "Proposed Draft", "Proposed Published", "Published DeletionProposed", "DeletionProposed Published"}
 	for _, from := range stages {

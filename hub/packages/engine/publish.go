@@ -11,15 +11,16 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// ErrNumberTaken says that the number of a revision that is to be published belongs to another revision of the package.
+// ErrNumberTaken means that another revision of the package already has the number.
 var ErrNumberTaken = errors.New("the revision number is taken")
 
-// Git is where revisions of git repositories are published.
+// Git publishes revisions to git repositories and imports them.
 type Git interface {
-	// Publish brings a revision to the repository. It succeeds where that was done before, and returns ErrNumberTaken where another revision
-	// has the number.
+	// Publish pushes a revision to the repository. It is idempotent, and returns ErrNumberTaken if another revision has
+	// the number.
 	Publish(ctx context.Context, repository *v1alpha1.Repository, revision *v1alpha1.PackageRevision, files content.Files) (*v1alpha1.Locator, error)
-	// Import reads a revision that was published by somebody else. Where its files cannot be used, it still returns where they are.
+	// Import reads a revision that is already published in git. If its files are unusable, it returns their location
+	// along with the error.
 	Import(ctx context.Context, repository *v1alpha1.Repository, revision *v1alpha1.PackageRevision) (*Imported, error)
 }
 
@@ -28,16 +29,16 @@ type Imported struct {
 	Files content.Files
 	Lock  *v1alpha1.Locator
 	Time  time.Time
-	// Order is the ChangeOrder for which the Repository itself has published the revision, which the hub has lost since.
+	// Order is set if this Repository published the revision for a ChangeOrder, and the hub has since lost it.
 	Order string
 }
 
-// HeldError says that the guard holds an approved revision.
+// HeldError means that the guard holds an approved revision.
 type HeldError struct{ Reason string }
 
 func (e HeldError) Error() string { return "it is not published yet: " + e.Reason }
 
-// CheckHold returns an error that passes as long as the guard holds an approved revision.
+// CheckHold returns a retriable error while the guard holds an approved revision.
 func (e *Engine) CheckHold(ctx context.Context, revision *v1alpha1.PackageRevision) error {
 	if e.Guard == nil {
 		return nil
@@ -63,12 +64,12 @@ func (e *Engine) PublishPackageRevision(ctx context.Context, repository *v1alpha
 		return nil, err
 	}
 	outcome := &Outcome{}
-	if outcome.Resources, err = e.Store.PutPublished(ctx, revision, files); err != nil { // which claims the number
+	if outcome.Resources, err = e.Store.PutPublished(ctx, revision, files); err != nil { // this claims the number
 		return nil, err
 	}
 	if repository.Spec.Type == v1alpha1.RepositoryTypeGit {
 		outcome.Lock, err = e.Git.Publish(ctx, repository, revision, files)
-		if errors.Is(err, ErrNumberTaken) { // in git only: the revision that has it there needs the name, and waits until that is free
+		if errors.Is(err, ErrNumberTaken) { // taken only in git: free the name for the import of that revision
 			if failure := e.Store.Delete(ctx, revision.Namespace, outcome.Resources); failure != nil {
 				err = task.Retriable(failure)
 			}
@@ -77,8 +78,8 @@ func (e *Engine) PublishPackageRevision(ctx context.Context, repository *v1alpha
 	return outcome, err
 }
 
-// ImportPackageRevision stores the contents of a revision that is published in git already. The outcome says where they are, also if they
-// cannot be used.
+// ImportPackageRevision stores the contents of a revision that is already published in git. The outcome has their
+// location even if they are unusable.
 func (e *Engine) ImportPackageRevision(ctx context.Context, repository *v1alpha1.Repository, revision *v1alpha1.PackageRevision) (*Outcome, error) {
 	found, err := e.Git.Import(ctx, repository, revision)
 	if found == nil {
