@@ -12,13 +12,15 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Builtin has functions of kpt's catalog.
+// Builtin is a Runtime with native implementations of functions from kpt's catalog.
 type Builtin struct {
-	// Workers run the functions. Without them, there is no starlark, and the others run in this process, where they can take any time and any memory.
+	// Workers run the functions. If nil, starlark is unavailable, and the other functions run in this process without
+	// time or memory limits.
 	Workers *Workers
 }
 
-// builtin has the functions by name, and by name and minor version where an old version of the catalog's function does something else.
+// builtin maps names to functions. A name has a minor version if that version of the catalog's function behaves
+// differently.
 var builtin = map[string]RunnerFunc{
 	"apply-replacements": applyReplacements,
 	"apply-setters":      applySetters,
@@ -75,7 +77,7 @@ func builtinName(function kptfile.Function) string {
 	return ""
 }
 
-// nodes returns the objects without their places, as kustomize's filters take them.
+// nodes returns the objects as plain nodes, for kustomize's filters.
 func (l *ResourceList) nodes() []*yaml.RNode {
 	nodes := make([]*yaml.RNode, len(l.Items))
 	for i, item := range l.Items {
@@ -84,7 +86,7 @@ func (l *ResourceList) nodes() []*yaml.RNode {
 	return nodes
 }
 
-// Results are only for people, and there is no room for more.
+// Results are informational and are stored in API objects, so they are truncated.
 const (
 	maxResults = 1000
 	maxMessage = 1000 // bytes

@@ -16,7 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/render"
 )
 
-// object is the text of an object named a. The rest continues its metadata.
+// object returns the YAML of an object named a. rest continues its metadata.
 func object(apiVersion, kind, rest string) string {
 	return "apiVersion: " + apiVersion + "\nkind: " + kind + "\nmetadata:\n  name: a\n" + rest
 }
@@ -34,7 +34,7 @@ func sides(marked string) (before, after string) {
 	return before, after
 }
 
-// configured is a package with one function. Its configuration is a configMap in braces, or else the kind and the fields of config.yaml.
+// configured returns a package with one function. Its configuration is a configMap in braces, or else the kind and the fields of config.yaml.
 func configured(image, config, objects string) content.Files {
 	step := "{image: '" + image + "', configPath: config.yaml}"
 	kind, fields, _ := strings.Cut(config, "\n")
@@ -55,7 +55,7 @@ func starlarkRun(lines string) string {
 	return "StarlarkRun\nsource: |\n  r = ctx.resource_list['items'][-1]\n  " + strings.ReplaceAll(lines, "\n", "\n  ") + "\n"
 }
 
-func TestFunctionsChangeWhatTheirOptionsSayAndNothingElse(t *testing.T) {
+func TestBuiltinFunctions(t *testing.T) {
 	runtime := function.Builtin{Workers: newWorkers(t, 5*time.Minute)}
 	custom := func(rest string) string { return object("example.com/v1", "Shop", rest) }
 	const asWritten = "spec:\n  y: 2\n  on: push\n  country: NO\n  code: 001\n  version: 1.10\n  day: 2024-01-02\n  mode: 0x1F # hex\n  none: ~\n  1: 'one'\n"
@@ -69,7 +69,7 @@ func TestFunctionsChangeWhatTheirOptionsSayAndNothingElse(t *testing.T) {
 			object("v1", "Secret", "  namespace: «mine→shop»\n  annotations:\n    internal.kpt.dev/upstream-identifier: '|Secret|old|a'\n"), ""},
 		"subjects": {"set-namespace", "{namespace: shop}", object("v1", "ServiceAccount", "«→  namespace: shop\n»---\n") +
 			object("rbac.authorization.k8s.io/v1", "RoleBinding", "«→  namespace: shop\n»subjects:\n- {kind: ServiceAccount, name: a, namespace: «default→shop»}\n- {kind: Group, name: b}\n"), ""},
-		"a subject of others": {"set-namespace", "{namespace: shop}",
+		"a foreign subject": {"set-namespace", "{namespace: shop}",
 			object("rbac.authorization.k8s.io/v1", "ClusterRoleBinding", "subjects:\n- namespace: «monitoring→shop»\n"), "set namespaceMatcher"},
 		"depends-on follows only objects of the package": {"set-namespace", "{namespace: shop}", object("v1", "Secret", "  namespace: «old→shop»\n---\n") +
 			custom("  annotations:\n    config.kubernetes.io/depends-on: /namespaces/old/Secret/b,/namespaces/«old→shop»/Secret/a\n"), ""},
@@ -143,7 +143,7 @@ func TestFunctionsChangeWhatTheirOptionsSayAndNothingElse(t *testing.T) {
 	}
 }
 
-func TestFunctionsRefuseWhatTheyDoNotDo(t *testing.T) {
+func TestBuiltinFunctionErrors(t *testing.T) {
 	runtime := function.Builtin{Workers: newWorkers(t, 5*time.Minute)}
 	origin := func(kind, namespace string) string {
 		return object("v1", kind, "  annotations: {internal.kpt.dev/upstream-identifier: '|"+kind+"|"+namespace+"|a'}\n")
@@ -173,7 +173,7 @@ func TestFunctionsRefuseWhatTheyDoNotDo(t *testing.T) {
 		{"starlark", starlarkRun("load('time.star', 'time')\ntime.now()"), "time.now is not available"},
 		{"starlark", starlarkRun("r['self'] = r"), "contains itself"},
 		{"starlark", starlarkRun("r['key'] = len"), "cannot be written as YAML"},
-		{"starlark", starlarkRun("r.pop('kind')"), "no Kubernetes object"},
+		{"starlark", starlarkRun("r.pop('kind')"), "not a Kubernetes object"},
 	} {
 		files := configured(test.image, test.config, origin("Secret", "one")+"---\n"+origin("Service", "two"))
 		if _, _, err := render.Render(t.Context(), files, runtime); err == nil || !strings.Contains(err.Error(), test.want) {
@@ -182,7 +182,7 @@ func TestFunctionsRefuseWhatTheyDoNotDo(t *testing.T) {
 	}
 }
 
-func TestAContextKeepsItsOtherValues(t *testing.T) {
+func TestEnsureContextPreservesValues(t *testing.T) {
 	empty, _, _ := strings.Cut(function.NewContext(""), "  name: \n")
 	for before, want := range map[string]string{
 		function.NewContext("example") + "  region: eu\n  package-path: /example\n": function.NewContext("web") + "  region: eu\n",
@@ -206,7 +206,7 @@ func (r failingRunner) EvaluateFunction(_ context.Context, request *evaluator.Ev
 	return nil, status.Error(r.code, "<"+request.GetImage()+">")
 }
 
-func TestTheTagOfAFunction(t *testing.T) {
+func TestFunctionTag(t *testing.T) {
 	runtime := function.Multi{function.Builtin{}, startRunner(t, failingRunner{code: codes.Internal})}
 	for step, want := range map[string]string{
 		"{image: example.com:5000/paint, tag: v2}":                                                   "<example.com:5000/paint:v2>",
@@ -223,15 +223,15 @@ func TestTheTagOfAFunction(t *testing.T) {
 	}
 	_, status, err := render.Render(t.Context(), withPipeline("{image: set-labels, tag: '~0.2', configMap: {a: b}}"), runtime)
 	if err != nil || len(status.Result.Items[0].Results) != 1 || !strings.Contains(status.Result.Items[0].Results[0].Message, `tag "~0.2"`) {
-		t.Errorf("a range for a built-in function gives %+v: %v", status, err)
+		t.Errorf("a range for a built-in function: got %+v: %v", status, err)
 	}
 }
 
-func TestAFunctionThatDoesNotStartIsTriedAgain(t *testing.T) {
+func TestRunnerStartFailureIsTemporary(t *testing.T) {
 	for code, want := range map[codes.Code]bool{codes.Unknown: true, codes.Unavailable: true, codes.Internal: false, codes.NotFound: false} {
 		_, _, err := render.Render(t.Context(), withPipeline("image: example.com/paint"), startRunner(t, failingRunner{code: code}))
 		if err == nil || function.IsTemporary(err) != want || !strings.Contains(err.Error(), "<example.com/paint>") {
-			t.Errorf("%s gives %v, which must be temporary: %v", code, err, want)
+			t.Errorf("%s: got %v, want temporary: %v", code, err, want)
 		}
 	}
 }

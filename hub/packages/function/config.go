@@ -14,7 +14,7 @@ import (
 
 const (
 	configMap = "ConfigMap"
-	// configVersion is that of the kinds that the catalog's functions define.
+	// configVersion is the apiVersion of the catalog's configuration kinds.
 	configVersion = "fn.kpt.dev/v1alpha1"
 )
 
@@ -24,7 +24,8 @@ func (l *ResourceList) configError(err error) error {
 
 func (l *ResourceList) hasConfigMap() bool { return l.Config != nil && l.Config.GetKind() == configMap }
 
-// options returns the data of a ConfigMap, or the fields of another kind without those that every object has. Other kinds than these are an error.
+// options returns the data of a ConfigMap, or the fields of another kind except apiVersion, kind and metadata. It fails
+// unless the configuration has one of the given kinds.
 func (l *ResourceList) options(kinds ...string) (*yaml.Node, error) {
 	if l.Config == nil {
 		return nil, errors.New("the function has no configuration: give it a configMap or a configPath")
@@ -51,7 +52,8 @@ func (l *ResourceList) options(kinds ...string) (*yaml.Node, error) {
 	return options, nil
 }
 
-// decodeConfig reads the function's options. One that T does not have is an error. A string gets the text as it is written: 1.10 stays "1.10".
+// decodeConfig decodes the function's options into T, and rejects unknown fields. Strings keep their source text: 1.10
+// stays "1.10".
 func decodeConfig[T any](list *ResourceList, kinds ...string) (config T, err error) {
 	options, err := list.options(kinds...)
 	if err != nil {

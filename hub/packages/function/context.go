@@ -25,16 +25,17 @@ data:
   name: ` + packageName + "\n"
 }
 
-// EnsureContext gives each package its context, a ConfigMap with the package's name. A context that the package has keeps its other values.
+// EnsureContext creates or updates each package's context, a ConfigMap with the package's name. Its other values are
+// preserved.
 func EnsureContext(_ context.Context, list *ResourceList) error {
 	if list.Config != nil {
 		return list.configError(errors.New("the function has no options"))
 	}
-	var kept, made []*content.Resource
-	present := map[string]*content.Resource{}
+	var kept, contexts []*content.Resource
+	existing := map[string]*content.Resource{}
 	for _, item := range list.Items {
 		if item.GetKind() == "ConfigMap" && item.GetName() == contextName {
-			present[item.File] = item
+			existing[item.File] = item
 		} else {
 			kept = append(kept, item)
 		}
@@ -44,23 +45,23 @@ func EnsureContext(_ context.Context, list *ResourceList) error {
 			continue
 		}
 		file := path.Join(path.Dir(item.File), content.ContextFile)
-		own := present[file]
-		if own == nil || yaml.IsMissingOrNull(yaml.NewRNode(entry(own.YNode(), "data"))) {
-			own = &content.Resource{RNode: yaml.MustParse(NewContext("example")), File: file}
+		packageContext := existing[file]
+		if packageContext == nil || yaml.IsMissingOrNull(yaml.NewRNode(entry(packageContext.YNode(), "data"))) {
+			packageContext = &content.Resource{RNode: yaml.MustParse(NewContext("example")), File: file}
 		}
-		// Porch's package-path is that of the package that this one was cloned from.
-		data, err := own.Pipe(yaml.Get("data"), yaml.Tee(yaml.Clear("package-path")))
+		// Porch's package-path refers to the package that this one was cloned from.
+		data, err := packageContext.Pipe(yaml.Get("data"), yaml.Tee(yaml.Clear("package-path")))
 		if err == nil {
 			err = setEntry(data.YNode(), "name", item.GetName())
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", file, err)
 		}
-		made = append(made, own)
+		contexts = append(contexts, packageContext)
 	}
-	if len(made) == 0 {
+	if len(contexts) == 0 {
 		return errors.New("the selectors leave out the Kptfile, which has the package's name")
 	}
-	list.Items = append(kept, made...)
+	list.Items = append(kept, contexts...)
 	return nil
 }

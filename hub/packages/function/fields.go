@@ -28,8 +28,8 @@ func setString(node *yaml.Node, text string) {
 	}
 }
 
-// isAmbiguous reports whether a reader of YAML 1.1, such as kubectl, would take the text for a boolean or a number. Asking kyaml is slow, so it is
-// only asked about text that can be one.
+// isAmbiguous reports whether a YAML 1.1 parser, such as kubectl's, would read the text as a boolean or a number.
+// kyaml's check is slow, so a cheap filter runs first.
 func isAmbiguous(text string) bool {
 	const longestWord = len("false")
 	return text != "" && (text[0] <= '9' || len(text) <= longestWord && strings.Contains("ynotf~", strings.ToLower(text[:1]))) && yaml.IsValueNonString(text)
@@ -79,7 +79,7 @@ func stringNode(text string) *yaml.Node {
 	return node
 }
 
-// visitFields calls visit with the fields of the object that the specs name. Those that a spec creates are of the given kind.
+// visitFields calls visit for each field of the object that the specs match. Created fields have the given node kind.
 func visitFields(item *content.Resource, specs types.FsSlice, kind yaml.Kind, visit func(*yaml.Node) error) error {
 	filter := fsslice.Filter{FsSlice: specs, CreateKind: kind, SetValue: func(field *yaml.RNode) error {
 		if field.IsTaggedNull() {
@@ -108,12 +108,12 @@ func additionalFields(current, deprecated types.FsSlice) (types.FsSlice, error) 
 	return all, nil
 }
 
-// keepFormatting returns a function that repairs the values that kustomize's filters have set since. These drop a value's comments and anchor, or
-// keep a type that the new value does not have, as in "!!int http".
+// keepFormatting snapshots the scalars, and returns a function that repairs them after kustomize's filters have run.
+// The filters drop comments and anchors, and keep stale tags, as in "!!int http".
 func keepFormatting(items []*content.Resource) (repair func()) {
 	type saved struct {
-		node *yaml.Node
-		was  yaml.Node
+		node     *yaml.Node
+		original yaml.Node
 	}
 	var all []saved
 	var save func(node *yaml.Node)
@@ -129,10 +129,10 @@ func keepFormatting(items []*content.Resource) (repair func()) {
 		save(item.YNode())
 	}
 	return func() {
-		for _, one := range all {
-			node, was := one.node, one.was
-			node.Anchor, node.HeadComment, node.LineComment, node.FootComment = was.Anchor, was.HeadComment, was.LineComment, was.FootComment
-			if node.Value != was.Value && was.Tag != yaml.NodeTagString {
+		for _, snapshot := range all {
+			node, original := snapshot.node, snapshot.original
+			node.Anchor, node.HeadComment, node.LineComment, node.FootComment = original.Anchor, original.HeadComment, original.LineComment, original.FootComment
+			if node.Value != original.Value && original.Tag != yaml.NodeTagString {
 				node.Tag = ""
 			}
 		}

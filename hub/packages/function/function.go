@@ -1,7 +1,3 @@
-// Package function runs the functions that configure packages.
-//
-// function.go says what a function and a runtime are, builtin.go has those that run in this process; the other files have one of these
-// functions each.
 package function
 
 import (
@@ -20,7 +16,7 @@ import (
 // ErrNotFound is returned by a Runtime that does not have the function.
 var ErrNotFound = errors.New("the function is not known: to run functions that are not built in, pass --function-runner to wheel pkg or to the hub manager")
 
-// ResourceList is what a function works on.
+// ResourceList is the input and output of a function.
 type ResourceList struct {
 	// Items have paths relative to the package whose pipeline has the function.
 	Items []*content.Resource
@@ -28,21 +24,21 @@ type ResourceList struct {
 	Config *yaml.RNode
 	// ConfigFile is the file that Config comes from, for messages. It may be empty.
 	ConfigFile string
-	// Results are what the function has to say about the objects.
+	// Results are the function's messages about the objects.
 	Results []v1alpha1.ResultItem
 }
 
-// Runner runs one function. It changes the list that it is given.
+// Runner runs one function, which modifies the list in place.
 type Runner interface {
 	Run(ctx context.Context, list *ResourceList) error
 }
 
-// Runtime finds functions. It returns ErrNotFound for those of other runtimes.
+// Runtime resolves functions. It returns ErrNotFound for a function that it does not provide.
 type Runtime interface {
 	GetRunner(ctx context.Context, function kptfile.Function) (Runner, error)
 }
 
-// Failure is an error of a function that ran, with its exit code and what it wrote.
+// Failure is the exit code and standard error of a function that failed.
 type Failure struct {
 	ExitCode int32
 	Stderr   string
@@ -50,10 +46,10 @@ type Failure struct {
 
 func (f *Failure) Error() string { return f.Stderr }
 
-// RunnerFunc is a function in this process.
+// RunnerFunc adapts a Go function to a Runner.
 type RunnerFunc func(ctx context.Context, list *ResourceList) error
 
-// Run implements Runner. A panic is an error of the function.
+// Run implements Runner. It converts a panic into a Failure.
 func (f RunnerFunc) Run(ctx context.Context, list *ResourceList) (err error) {
 	defer func() {
 		if panicked := recover(); panicked != nil {

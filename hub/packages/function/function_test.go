@@ -33,7 +33,7 @@ func newWorkers(t *testing.T, deadline time.Duration) *function.Workers {
 	return workers
 }
 
-// withPipeline is a package with one object, and one function.
+// withPipeline returns a package with one object, and one function.
 func withPipeline(step string) content.Files {
 	return content.Files{
 		"Kptfile": "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: web\npipeline:\n  mutators:\n  - " + step + "\n",
@@ -64,15 +64,15 @@ func TestStarlark(t *testing.T) {
 		t.Errorf("got\n%s\nwant\n%s", rendered["a.yaml"], want)
 	}
 	for name, test := range map[string]struct{ script, want string }{
-		"it fails":     {`fail("no color")`, "starlark: Traceback"},
-		"never ends":   {"while True:\n  pass", "too many steps"},
-		"takes all":    {"a = [1]\nwhile True:\n  a = a + a", "starlark: the function needed more than 128Mi of memory"},
-		"is no script": {"if", "got newline"},
+		"failure":       {`fail("no color")`, "starlark: Traceback"},
+		"infinite loop": {"while True:\n  pass", "too many steps"},
+		"out of memory": {"a = [1]\nwhile True:\n  a = a + a", "starlark: the function needed more than 128Mi of memory"},
+		"syntax error":  {"if", "got newline"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, status, err := render.Render(t.Context(), script(test.script), runtime)
 			if err == nil || !strings.Contains(err.Error(), test.want) || status.Result.ExitCode == 0 {
-				t.Errorf("it gives %v with %+v, want %q", err, status, test.want)
+				t.Errorf("got %v with %+v, want %q", err, status, test.want)
 			}
 		})
 	}
@@ -87,8 +87,8 @@ func startRunner(t *testing.T, served evaluator.FunctionEvaluatorServer) *functi
 	}
 	server := grpc.NewServer()
 	evaluator.RegisterFunctionEvaluatorServer(server, served)
-	ended := make(chan error)
-	go func() { ended <- server.Serve(listener) }()
+	done := make(chan error)
+	go func() { done <- server.Serve(listener) }()
 	remote, err := function.Connect(listener.Addr().String())
 	if err != nil {
 		t.Fatal(err)
@@ -96,14 +96,14 @@ func startRunner(t *testing.T, served evaluator.FunctionEvaluatorServer) *functi
 	t.Cleanup(func() {
 		_ = remote.Close()
 		server.Stop()
-		if err := <-ended; err != nil {
+		if err := <-done; err != nil {
 			t.Error(err)
 		}
 	})
 	return remote
 }
 
-func TestRow50And51FunctionsOfARunner(t *testing.T) {
+func TestRemoteRunner(t *testing.T) {
 	programs := t.TempDir()
 	for name, text := range map[string]string{
 		"paint":  "#!/bin/sh\nsed s/red/blue/\n",
@@ -123,13 +123,13 @@ func TestRow50And51FunctionsOfARunner(t *testing.T) {
 		t.Errorf("got\n%s%v, want\n%s", rendered["a.yaml"], err, want)
 	}
 	if rendered, _, err := render.Render(t.Context(), withPipeline("{image: set-namespace, configMap: {namespace: shop}}"), remote); err != nil || !strings.Contains(rendered["a.yaml"], "namespace: shop") {
-		t.Errorf("the runner's own functions give %v: %v", rendered, err)
+		t.Errorf("the runner's own functions: got %v: %v", rendered, err)
 	}
 	for image, want := range map[string]string{
 		"example.com/missing:v1":  "example.com/missing:v1: the function runner has no such image",
 		"example.com/broken@sha1": "no paint",
-		"example.com/slow":        "did not end in time",
-		"example.com/mute":        "what it returned cannot be read",
+		"example.com/slow":        "the function timed out",
+		"example.com/mute":        "decoding its output",
 	} {
 		ctx, cancel := t.Context(), context.CancelFunc(func() {})
 		if image == "example.com/slow" {
@@ -138,23 +138,23 @@ func TestRow50And51FunctionsOfARunner(t *testing.T) {
 		defer cancel()
 		_, status, err := render.Render(ctx, withPipeline("image: "+image), runtime)
 		if err == nil || !strings.Contains(err.Error(), want) || status.Result.Items[0].Image != image {
-			t.Errorf("%s gives %v, want %q", image, err, want)
+			t.Errorf("%s: got %v, want %q", image, err, want)
 		}
 	}
-	away, err := function.Connect("127.0.0.1:1")
+	unreachable, err := function.Connect("127.0.0.1:1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = away.Close() }()
-	if _, _, err := render.Render(t.Context(), files, away); err == nil || !strings.Contains(err.Error(), "the function runner cannot be reached") {
-		t.Errorf("a runner that is away gives %v", err)
+	defer func() { _ = unreachable.Close() }()
+	if _, _, err := render.Render(t.Context(), files, unreachable); err == nil || !strings.Contains(err.Error(), "the function runner cannot be reached") {
+		t.Errorf("unreachable runner: got %v", err)
 	}
 	if _, _, err := render.Render(t.Context(), files, function.Builtin{}); err == nil || !strings.Contains(err.Error(), "the function is not known") {
-		t.Errorf("row 49: %v", err)
+		t.Errorf("unknown function: got %v", err)
 	}
 }
 
-func TestOnlyWhatSaysNothingOfThePackageIsTemporary(t *testing.T) {
+func TestIsTemporary(t *testing.T) {
 	for err, want := range map[error]bool{
 		worker.ErrBusy: true, worker.ErrNoWorker: true, &worker.Exceeded{Limit: worker.LimitMachine}: true,
 		&worker.Exceeded{Limit: worker.LimitNone}: false, &worker.Exceeded{Limit: worker.LimitMemory}: false,
@@ -179,14 +179,14 @@ func numbered(count int, text string) string {
 	return all.String()
 }
 
-// replacements copy a field of the shop to fields of it, as many times as count says.
+// replacements returns a configuration with count replacements that copy a field within the shop.
 func replacements(count int, field, to, options string) string {
 	return "apiVersion: fn.kpt.dev/v1alpha1\nkind: ApplyReplacements\nmetadata:\n  name: replace\nreplacements:\n" + numbered(count,
 		"- source: {kind: Shop, name: shop, fieldPath: "+field+"}\n  targets: [{select: {kind: Shop, labelSelector: '!other'}, fieldPaths: ['"+to+"'], options: "+options+"}]\n")
 }
 
-// A few lines can ask for more than any machine has memory or time for.
-func TestFunctionsThatBlowAPackageUpAreRefused(t *testing.T) {
+// A few lines of configuration can demand unbounded memory or time.
+func TestFunctionResourceLimits(t *testing.T) {
 	const create = "{create: true}"
 	runtime := function.Builtin{Workers: newWorkers(t, 5*time.Minute)}
 	long := strings.Repeat("x", 1<<17)
@@ -218,7 +218,7 @@ func TestFunctionsThatBlowAPackageUpAreRefused(t *testing.T) {
 			files := withPipeline(test.step)
 			files["shop.yaml"], files["replace.yaml"] = shop+test.object, test.replace
 			_, _, err := render.Render(t.Context(), files, runtime)
-			if err == nil || !regexp.MustCompile("it makes objects with more than|the function (needed more than|nested too deeply)").MatchString(err.Error()) {
+			if err == nil || !regexp.MustCompile("its output is larger than|the function (needed more than|nested too deeply)").MatchString(err.Error()) {
 				t.Errorf("got %.1000v", err)
 			}
 		})
@@ -257,7 +257,7 @@ func TestFunctionsCanMakeManyCopies(t *testing.T) {
 		files["shop.yaml"], files["replace.yaml"] = shop+test.object, test.replace
 		rendered, _, err := render.Render(t.Context(), files, runtime)
 		if count := strings.Count(rendered["shop.yaml"], test.want); err != nil || count != test.count {
-			t.Errorf("%s: it is there %d times, and not %d: %.1000v", name, count, test.count, err)
+			t.Errorf("%s: got %d occurrences, want %d: %.1000v", name, count, test.count, err)
 		}
 	}
 }

@@ -34,7 +34,8 @@ func podTemplates(item *content.Resource) (paths []string) {
 	return paths
 }
 
-// labelFields returns the maps of an object that get every label, and the selectors that may also select the pods of others.
+// labelFields returns the paths of the maps that get every label, and of the selectors that may also match other
+// workloads' pods.
 func labelFields(item *content.Resource) (own, selectors []string) {
 	own = []string{"metadata/labels"}
 	for _, template := range podTemplates(item) {
@@ -82,8 +83,8 @@ func setAll(values map[string]string, onlyPresent bool) func(*yaml.Node) error {
 	}
 }
 
-// setLabels sets labels on the objects that are not local, on their pods, and in the selectors of these. Other selectors only get new values for
-// the keys that they have.
+// setLabels sets labels on non-local objects, their pod templates and their own selectors. In other selectors, it only
+// updates existing keys.
 func setLabels(_ context.Context, list *ResourceList) (err error) {
 	var config struct{ Labels map[string]string }
 	if list.hasConfigMap() {
@@ -170,14 +171,14 @@ func setAnnotations(_ context.Context, list *ResourceList) (err error) {
 
 // setInFields sets values in the standard fields of all objects, and in the additional fields of the configuration.
 func (l *ResourceList) setInFields(
-	what string, values map[string]string, current, deprecated types.FsSlice, standard func(*content.Resource) types.FsSlice,
+	noun string, values map[string]string, current, deprecated types.FsSlice, standard func(*content.Resource) types.FsSlice,
 ) error {
 	additional, err := additionalFields(current, deprecated)
 	if err != nil {
 		return l.configError(err)
 	}
 	if len(values) == 0 {
-		return l.configError(errors.New("there are no " + what + " to set"))
+		return l.configError(errors.New("there are no " + noun + " to set"))
 	}
 	add := setAll(values, false)
 	for _, item := range l.Items {

@@ -20,7 +20,7 @@ import (
 
 const (
 	dependsOn = "config.kubernetes.io/depends-on"
-	// upstreamIdentifier is where kpt notes what an object is called upstream, as group|kind|namespace|name.
+	// upstreamIdentifier is kpt's annotation for an object's upstream identity, as group|kind|namespace|name.
 	upstreamIdentifier = "internal.kpt.dev/upstream-identifier"
 )
 
@@ -53,9 +53,9 @@ func setNamespace(_ context.Context, list *ResourceList) error {
 		return err
 	}
 	items := slices.DeleteFunc(slices.Clone(list.Items), func(item *content.Resource) bool { return item.IsLocal() || item.GetKind() == content.KptfileName })
-	move := namespaceMove{namespaceConfig: config, scopes: customScopes(list.Items), left: map[string]bool{}, moved: map[string]bool{}, origins: map[string]bool{}}
+	move := namespaceMove{namespaceConfig: config, scopes: customScopes(list.Items), vacated: map[string]bool{}, moved: map[string]bool{}, origins: map[string]bool{}}
 	for _, item := range items {
-		if err := move.object(item); err != nil {
+		if err := move.moveObject(item); err != nil {
 			return fmt.Errorf("%s: %w", item.Place(), err)
 		}
 	}
@@ -64,7 +64,7 @@ func setNamespace(_ context.Context, list *ResourceList) error {
 			strings.Join(slices.Sorted(maps.Keys(move.origins)), ", "))
 	}
 	for _, item := range items {
-		if err := move.references(list, item); err != nil {
+		if err := move.updateReferences(list, item); err != nil {
 			return err
 		}
 	}
@@ -75,34 +75,35 @@ func setNamespace(_ context.Context, list *ResourceList) error {
 type namespaceMove struct {
 	namespaceConfig
 	scopes map[string]bool
-	// left are the namespaces that objects were in, moved those objects as depends-on names them, and origins their namespaces upstream.
-	left, moved, origins map[string]bool
+	// vacated holds the objects' former namespaces, moved their former identities in depends-on format, and origins
+	// their upstream namespaces.
+	vacated, moved, origins map[string]bool
 }
 
 func (m namespaceMove) matches(namespaces ...string) bool {
 	return m.Matcher == "" || slices.Contains(namespaces, m.Matcher)
 }
 
-// object moves an object, or renames a Namespace.
-func (m namespaceMove) object(item *content.Resource) error {
+// moveObject moves an object, or renames a Namespace.
+func (m namespaceMove) moveObject(item *content.Resource) error {
 	var origin [4]string
 	copy(origin[:], strings.Split(annotation(item, upstreamIdentifier), "|"))
 	metadata := entry(item.YNode(), "metadata")
 	if item.GetKind() == "Namespace" && item.GetApiVersion() == "v1" && m.matches(item.GetName(), origin[3]) {
-		m.left[item.GetName()] = true
+		m.vacated[item.GetName()] = true
 		return setEntry(metadata, "name", m.Namespace)
 	}
-	if metadata == nil || !livesInNamespace(item, m.scopes) {
+	if metadata == nil || !isNamespaced(item, m.scopes) {
 		return nil
 	}
-	if origin[2] != "" && origin[2] != "~C" { // which stands for an unknown scope
+	if origin[2] != "" && origin[2] != "~C" { // "~C" marks an unknown scope
 		m.origins[origin[2]] = true
 	}
 	current := cmp.Or(entryText(metadata, "namespace"), "default")
 	if !m.matches(current, origin[2]) {
 		return nil
 	}
-	m.left[current] = true
+	m.vacated[current] = true
 	m.moved[item.Group()+"/namespaces/"+current+"/"+item.GetKind()+"/"+item.GetName()] = true
 	return setEntry(metadata, "namespace", m.Namespace)
 }
@@ -117,8 +118,8 @@ var referencePaths = map[string]string{
 // webhookService is a field that the catalog's function lacks. It only follows objects that were moved.
 const webhookService = "webhooks/clientConfig/service/namespace"
 
-// references changes the namespaces that an object refers to, once all objects have moved.
-func (m namespaceMove) references(list *ResourceList, item *content.Resource) error {
+// updateReferences changes the namespaces that an object refers to, once all objects have moved.
+func (m namespaceMove) updateReferences(list *ResourceList, item *content.Resource) error {
 	if before := annotation(item, dependsOn); before != "" {
 		targets := strings.Split(before, ",")
 		for i, target := range targets {
@@ -137,10 +138,10 @@ func (m namespaceMove) references(list *ResourceList, item *content.Resource) er
 	}
 	return visitFields(item, types.FsSlice{{Path: path}}, 0, func(field *yaml.Node) error {
 		current := cmp.Or(field.Alias, field).Value
-		if current == m.Namespace || !m.matches(current) || path == webhookService && !m.left[current] {
+		if current == m.Namespace || !m.matches(current) || path == webhookService && !m.vacated[current] {
 			return nil
 		}
-		if m.Matcher == "" && !m.left[current] {
+		if m.Matcher == "" && !m.vacated[current] {
 			list.warn(fmt.Sprintf("%s referred to namespace %s, which has no object of the package, and now refers to %s: set namespaceMatcher to keep it",
 				item.Identity(), current, m.Namespace))
 		}
@@ -153,7 +154,7 @@ func annotation(item *content.Resource, key string) string {
 	return entryText(entry(entry(item.YNode(), "metadata"), "annotations"), key)
 }
 
-// setKustomizeNamespace is set-namespace v0.1 and v0.2, which is kustomize's transformer: it takes unknown kinds for namespaced, and among
+// setKustomizeNamespace is set-namespace v0.1 and v0.2, which is kustomize's transformer: it treats unknown kinds as namespaced, and among
 // subjects moves those named default and the package's own ServiceAccounts.
 func setKustomizeNamespace(_ context.Context, list *ResourceList) error {
 	config, err := decodeConfig[struct {
@@ -232,8 +233,9 @@ func customScopes(items []*content.Resource) map[string]bool {
 	return scopes
 }
 
-// livesInNamespace decides by the kind, and for kinds that nobody knows by whether the object is in one now.
-func livesInNamespace(item *content.Resource, scopes map[string]bool) bool {
+// isNamespaced reports whether an object's kind is namespaced. An unknown kind counts as namespaced if the object has a
+// namespace.
+func isNamespaced(item *content.Resource, scopes map[string]bool) bool {
 	if namespaced, known := scopes[item.Group()+" "+item.GetKind()]; known {
 		return namespaced
 	}
@@ -243,7 +245,7 @@ func livesInNamespace(item *content.Resource, scopes map[string]bool) bool {
 	return newerNamespacedKinds[item.Group()+" "+item.GetKind()] || item.GetNamespace() != ""
 }
 
-// newerNamespacedKinds have versions that kyaml's schema, which is that of Kubernetes 1.21, lacks.
+// newerNamespacedKinds have versions that are missing from kyaml's Kubernetes 1.21 schema.
 var newerNamespacedKinds = map[string]bool{
 	"autoscaling HorizontalPodAutoscaler": true, "coordination.k8s.io LeaseCandidate": true, "storage.k8s.io CSIStorageCapacity": true,
 	"resource.k8s.io ResourceClaim": true, "resource.k8s.io ResourceClaimTemplate": true,

@@ -11,7 +11,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// nodeList is a list on its way to a worker and back. It has the nodes as they are: written as text and read again, some comments are elsewhere.
+// nodeList is the wire format of a ResourceList for workers. It carries nodes rather than text, because a YAML round
+// trip moves some comments.
 type nodeList struct {
 	Items      []nodeItem
 	Config     *yamltext.Packed
@@ -25,7 +26,7 @@ type nodeItem struct {
 	Index int
 }
 
-// usualSize is about the length of the text of an object.
+// usualSize is the estimated size of an object, in bytes.
 const usualSize = 256
 
 func encodeNodes(list *ResourceList) ([]byte, error) {

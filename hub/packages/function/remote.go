@@ -18,7 +18,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// Remote runs functions by a function runner, such as Porch's. It takes every function that has an image.
+// Remote is a Runtime that calls a gRPC function runner, such as Porch's. It accepts every function that has an image.
 type Remote struct {
 	connection *grpc.ClientConn
 	client     evaluator.FunctionEvaluatorClient
@@ -28,14 +28,14 @@ type Remote struct {
 func Connect(address string) (*Remote, error) {
 	limits := grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(2*content.MaxSize), grpc.MaxCallSendMsgSize(2*content.MaxSize))
 	connection, err := grpc.NewClient(address, grpc.WithTransportCredentials(insecure.NewCredentials()), limits,
-		grpc.WithStatsHandler(otelgrpc.NewClientHandler())) // carries the trace on
+		grpc.WithStatsHandler(otelgrpc.NewClientHandler())) // propagates the trace
 	if err != nil {
 		return nil, fmt.Errorf("the address of the function runner: %w", err)
 	}
 	return &Remote{connection: connection, client: evaluator.NewFunctionEvaluatorClient(connection)}, nil
 }
 
-// Close ends the connection.
+// Close closes the connection.
 func (r *Remote) Close() error { return r.connection.Close() }
 
 // GetRunner implements Runtime.
@@ -56,31 +56,31 @@ const remoteTimeout = 5 * time.Minute
 func (r *Remote) run(ctx context.Context, image string, list *ResourceList) error {
 	ctx, cancel := context.WithTimeout(ctx, remoteTimeout)
 	defer cancel()
-	asked, err := encodeList(list)
+	input, err := encodeList(list)
 	if err != nil {
 		return err
 	}
-	answer, err := r.client.EvaluateFunction(ctx, &evaluator.EvaluateFunctionRequest{ResourceList: asked, Image: image})
+	response, err := r.client.EvaluateFunction(ctx, &evaluator.EvaluateFunctionRequest{ResourceList: input, Image: image})
 	switch status.Code(err) {
 	case codes.OK:
 	case codes.NotFound:
 		return fmt.Errorf("the function runner has no such image: %s", status.Convert(err).Message())
 	case codes.DeadlineExceeded:
-		return fmt.Errorf("it did not end in time: %w", context.DeadlineExceeded)
+		return fmt.Errorf("the function timed out: %w", context.DeadlineExceeded)
 	case codes.Unavailable, codes.Unknown: // Porch answers Internal if a function fails, and Unknown if its pod does not start
 		return &UnavailableError{err}
 	default:
 		return &Failure{ExitCode: 1, Stderr: status.Convert(err).Message()}
 	}
-	returned, err := decodeList(answer.GetResourceList(), list.Items)
+	returned, err := decodeList(response.GetResourceList(), list.Items)
 	if err != nil {
-		return fmt.Errorf("what it returned cannot be read: %w", err)
+		return fmt.Errorf("decoding its output: %w", err)
 	}
 	list.Items, list.Results = returned.Items, append(list.Results, returned.Results...)
 	return nil
 }
 
-// UnavailableError says that the function runner cannot be reached or cannot start the function, which can pass by itself.
+// UnavailableError is a transient error: the function runner is unreachable or cannot start the function.
 type UnavailableError struct{ err error }
 
 func (e *UnavailableError) Error() string {
@@ -90,8 +90,8 @@ func (e *UnavailableError) Error() string {
 	return "the function runner cannot be reached: " + status.Convert(e.err).Message()
 }
 
-// IsTemporary reports whether an error says nothing of the package: the function runner cannot be reached, or did not answer in time, or the worker
-// processes have no place for the function, or the machine killed the one that ran it.
+// IsTemporary reports whether an error is not the package's fault: the function runner is unavailable or timed out, no
+// worker is free, or the operating system killed the worker.
 func IsTemporary(err error) bool {
 	if exceeded := (*worker.Exceeded)(nil); errors.As(err, &exceeded) {
 		return exceeded.Limit == worker.LimitMachine
@@ -100,7 +100,7 @@ func IsTemporary(err error) bool {
 		errors.Is(err, worker.ErrBusy) || errors.Is(err, worker.ErrNoWorker)
 }
 
-// Multi tries runtimes in their order. Only one that does not know a function lets the next one try.
+// Multi tries runtimes in order. It moves on to the next only on ErrNotFound.
 type Multi []Runtime
 
 // GetRunner implements Runtime.

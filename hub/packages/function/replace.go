@@ -35,16 +35,16 @@ func applyReplacements(_ context.Context, list *ResourceList) error {
 		return err
 	}
 	defer keepFormatting(list.Items)()
-	for _, one := range config.Replacements {
-		if err := checkReplacement(one); err != nil {
+	for _, rule := range config.Replacements {
+		if err := checkReplacement(rule); err != nil {
 			return list.configError(err)
 		}
-		for _, target := range one.Targets {
+		for _, target := range rule.Targets {
 			if len(target.FieldPaths) == 0 {
 				target.FieldPaths = []string{types.DefaultReplacementFieldPath}
 			}
 			for _, field := range target.FieldPaths {
-				if err := replaceField(list, one.Source, *target, field); err != nil {
+				if err := replaceField(list, rule.Source, *target, field); err != nil {
 					return err
 				}
 			}
@@ -53,19 +53,19 @@ func applyReplacements(_ context.Context, list *ResourceList) error {
 	return nil
 }
 
-func checkReplacement(one types.Replacement) error {
-	if one.Source == nil || len(one.Targets) == 0 || slices.Contains(one.Targets, nil) {
+func checkReplacement(rule types.Replacement) error {
+	if rule.Source == nil || len(rule.Targets) == 0 || slices.Contains(rule.Targets, nil) {
 		return errors.New("every replacement needs a source and at least one target")
 	}
 	encodes := func(options *types.FieldOptions) bool { return options != nil && options.Encoding != "" }
-	if encodes(one.Source.Options) || slices.ContainsFunc(one.Targets, func(target *types.TargetSelector) bool { return encodes(target.Options) }) {
+	if encodes(rule.Source.Options) || slices.ContainsFunc(rule.Targets, func(target *types.TargetSelector) bool { return encodes(target.Options) }) {
 		return errors.New("options.encoding is not supported: remove it") // kustomize has the field, and ignores it
 	}
 	return nil
 }
 
-// replaceField copies a value to one field of the objects that the target selects. Kustomize ends at the first object without the field. Therefore,
-// these objects come last, and keep no other from its value.
+// replaceField copies a value to one field of the objects that the target selects. Kustomize stops at the first object
+// without the field, so such objects are passed last.
 func replaceField(list *ResourceList, source *types.SourceSelector, target types.TargetSelector, field string) error {
 	var having, lacking []*yaml.RNode
 	for _, node := range list.nodes() {
@@ -77,8 +77,8 @@ func replaceField(list *ResourceList, source *types.SourceSelector, target types
 		}
 	}
 	target.FieldPaths = []string{field}
-	one := types.Replacement{Source: source, Targets: []*types.TargetSelector{&target}}
-	_, err := replacement.Filter{Replacements: []types.Replacement{one}}.Filter(append(having, lacking...))
+	rule := types.Replacement{Source: source, Targets: []*types.TargetSelector{&target}}
+	_, err := replacement.Filter{Replacements: []types.Replacement{rule}}.Filter(append(having, lacking...))
 	if err != nil && strings.Contains(err.Error(), "unable to find field") {
 		list.warn(err.Error())
 		return nil

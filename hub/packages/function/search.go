@@ -44,9 +44,9 @@ func searchReplace(_ context.Context, list *ResourceList) error {
 			item.GetKind() == content.KptfileName && path.Base(s.ByFilePath) != content.KptfileName {
 			continue
 		}
-		matched := func(at, value string) {
+		matched := func(fieldPath, value string) {
 			list.report(v1alpha1.ResultItem{
-				Message: "matched " + value, Severity: "info", Field: &v1alpha1.ResultField{Path: at[1:]}, File: &v1alpha1.ResultFile{Path: item.File},
+				Message: "matched " + value, Severity: "info", Field: &v1alpha1.ResultField{Path: fieldPath[1:]}, File: &v1alpha1.ResultFile{Path: item.File},
 			})
 		}
 		if !s.createsField() {
@@ -140,27 +140,27 @@ func fieldPattern(path string) (*regexp.Regexp, error) {
 var validIndex = regexp.MustCompile(`^(\d+|\*)\](\[(\d+|\*)\])*$`)
 
 // visit changes what matches in a node and below it. The key is nil for elements of lists.
-func (s *search) visit(key, node *yaml.Node, at string, matched func(at, value string)) {
-	if len(at) > content.MaxPath { // a script has made it: the package is refused once all functions have run
+func (s *search) visit(key, node *yaml.Node, fieldPath string, matched func(fieldPath, value string)) {
+	if len(fieldPath) > content.MaxPath { // created by a script; the package is rejected after all functions have run
 		return
 	}
 	switch node.Kind {
 	case yaml.MappingNode:
 		for i := 0; i+1 < len(node.Content); i += 2 {
-			s.visit(node.Content[i], node.Content[i+1], at+"."+node.Content[i].Value, matched)
+			s.visit(node.Content[i], node.Content[i+1], fieldPath+"."+node.Content[i].Value, matched)
 		}
 	case yaml.SequenceNode:
-		if key != nil && s.PutComment != "" && s.path != nil && len(node.Content) > 0 && s.path.MatchString(at) { // as setters of lists need it
+		if key != nil && s.PutComment != "" && s.path != nil && len(node.Content) > 0 && s.path.MatchString(fieldPath) { // list setters need the comment on the key
 			key.LineComment, node.LineComment, node.Style = comment(s.PutComment), "", 0
-			matched(at, "a list")
+			matched(fieldPath, "a list")
 		}
 		for i, element := range node.Content {
-			s.visit(nil, element, at+"["+strconv.Itoa(i)+"]", matched)
+			s.visit(nil, element, fieldPath+"["+strconv.Itoa(i)+"]", matched)
 		}
 	case yaml.ScalarNode:
-		if (s.path == nil || s.path.MatchString(at)) && (s.ByValue == "" || node.Value == s.ByValue) && (s.value == nil || s.value.MatchString(node.Value)) {
+		if (s.path == nil || s.path.MatchString(fieldPath)) && (s.ByValue == "" || node.Value == s.ByValue) && (s.value == nil || s.value.MatchString(node.Value)) {
 			s.put(node)
-			matched(at, node.Value)
+			matched(fieldPath, node.Value)
 		}
 	}
 }

@@ -18,8 +18,8 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/kptfile"
 )
 
-// Server is a function runner. It runs the functions of a Runtime, and programs in a folder that have the names of images, without registry and
-// tag. A program reads a ResourceList from its standard input and writes one to its standard output.
+// Server is a gRPC function runner. It runs the functions of Runtime, or else the executable in Programs that is named
+// after the image, without registry and tag. An executable reads a ResourceList from stdin and writes one to stdout.
 type Server struct {
 	evaluator.UnimplementedFunctionEvaluatorServer
 	Runtime  Runtime
@@ -42,11 +42,11 @@ func (s *Server) EvaluateFunction(ctx context.Context, request *evaluator.Evalua
 	if err := runner.Run(ctx, list); err != nil {
 		return nil, status.Error(codes.Internal, err.Error())
 	}
-	answer, err := encodeList(list)
+	output, err := encodeList(list)
 	if err != nil {
 		return nil, status.Error(codes.Internal, err.Error())
 	}
-	return &evaluator.EvaluateFunctionResponse{ResourceList: answer}, nil
+	return &evaluator.EvaluateFunctionResponse{ResourceList: output}, nil
 }
 
 func (s *Server) runProgram(ctx context.Context, request *evaluator.EvaluateFunctionRequest) (*evaluator.EvaluateFunctionResponse, error) {

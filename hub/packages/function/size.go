@@ -8,33 +8,33 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 )
 
-// nodeSize is what a value counts beside its text, so that many empty ones are too many as well.
+// nodeSize is the overhead counted per node, so that many empty values also exceed the limit.
 const nodeSize = 16
 
-// A function may always make minSizeLimit bytes of objects, and may double a larger input up to maxSizeLimit.
+// A function may always produce minSizeLimit bytes of objects, and may double a larger input up to maxSizeLimit.
 const (
 	minSizeLimit = 2 * content.MaxUnpacked
 	maxSizeLimit = 3 * content.MaxSize
 )
 
-// SizeLimit returns how large a function may make these objects.
+// SizeLimit returns the maximum output size of a function for this input.
 func (l *ResourceList) SizeLimit() int {
 	return min(max(2*l.size(maxSizeLimit), minSizeLimit), maxSizeLimit)
 }
 
-// CheckSize refuses objects that are larger than a function may make them from a small input.
+// CheckSize is CheckSizeWithin with the limit for a small input.
 func (l *ResourceList) CheckSize() error { return l.CheckSizeWithin(minSizeLimit) }
 
-// CheckSizeWithin refuses objects that are larger than the SizeLimit of the function's input. A few lines of a function's configuration can copy
-// values again and again, or to a field so deep that their lines are mostly indentation.
+// CheckSizeWithin rejects objects that exceed limit, the SizeLimit of the function's input. A few lines of
+// configuration can copy values exponentially, or nest them so deeply that their lines are mostly indentation.
 func (l *ResourceList) CheckSizeWithin(limit int) error {
 	if l.size(limit) > limit {
-		return fmt.Errorf("it makes objects with more than %d MiB, which is the limit for an input of this size", limit>>20)
+		return fmt.Errorf("its output is larger than %d MiB, which is the limit for an input of this size", limit>>20)
 	}
 	return nil
 }
 
-// size stops counting above the limit. Aliases count as what they refer to.
+// size estimates the encoded size, and stops counting above limit. Aliases count as their targets.
 func (l *ResourceList) size(limit int) int {
 	total := 0
 	var add func(depth int, nodes ...*yaml.Node)
@@ -42,7 +42,7 @@ func (l *ResourceList) size(limit int) int {
 		for _, node := range nodes {
 			total += max(nodeSize, depth) + content.Indentation(node, depth) +
 				len(node.Value) + len(node.HeadComment) + len(node.LineComment) + len(node.FootComment)
-			if total > limit { // there is no end where an alias was copied into what it refers to
+			if total > limit { // also stops at alias cycles
 				return
 			}
 			add(depth+1, node.Content...)

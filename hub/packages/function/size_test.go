@@ -10,7 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/function"
 )
 
-func TestSizeLimitGrowsWithTheInput(t *testing.T) {
+func TestSizeLimitGrowsWithInput(t *testing.T) {
 	empty := &function.ResourceList{}
 	full := &function.ResourceList{Items: []*content.Resource{{RNode: yaml.NewStringRNode(strings.Repeat("x", content.MaxSize))}}}
 	if err := full.CheckSizeWithin(full.SizeLimit()); err != nil {

@@ -21,7 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// maxSteps ends scripts that would never end by themselves. It is about a second of work.
+// maxSteps stops runaway scripts after about a second of work.
 const maxSteps = 20_000_000
 
 // runStarlark runs a script that changes ctx.resource_list. It must run in a worker, which bounds its memory.
@@ -54,20 +54,20 @@ func runStarlark(_ context.Context, list *ResourceList) error {
 			return err
 		}
 	}
-	known := starlark.StringDict{
+	predeclared := starlark.StringDict{
 		"ctx":  starlarkstruct.FromStringDict(starlarkstruct.Default, members),
 		"json": starlarkjson.Module, "math": math.Module, "struct": starlark.NewBuiltin("struct", starlarkstruct.Make),
 	}
 	// kpt's scripts have loops and conditions outside of functions.
 	options := &syntax.FileOptions{TopLevelControl: true, GlobalReassign: true, While: true, Set: true, Recursion: true}
-	if _, err := starlark.ExecFileOptions(options, thread, "source", source.Value, known); err != nil {
-		if failed := (*starlark.EvalError)(nil); errors.As(err, &failed) {
-			return errors.New(strings.TrimSpace(failed.Backtrace()))
+	if _, err := starlark.ExecFileOptions(options, thread, "source", source.Value, predeclared); err != nil {
+		if evalErr := (*starlark.EvalError)(nil); errors.As(err, &evalErr) {
+			return errors.New(strings.TrimSpace(evalErr.Backtrace()))
 		}
 		return err
 	}
-	if err := takeScriptOutput(list, resourceList, origins); err != nil {
-		return fmt.Errorf("what the script left in ctx.resource_list: %w", err)
+	if err := readScriptOutput(list, resourceList, origins); err != nil {
+		return fmt.Errorf("reading the script's output from ctx.resource_list: %w", err)
 	}
 	return nil
 }
@@ -89,7 +89,7 @@ func scriptInput(list *ResourceList, origins origins) (*starlark.Dict, error) {
 			return nil, fmt.Errorf("%s: %w", item.Place(), err)
 		}
 		annotations := ensureDict(ensureDict(items[i].(*starlark.Dict), "metadata"), "annotations")
-		for _, annotation := range placeAnnotations(item, i) {
+		for _, annotation := range locationAnnotations(item, i) {
 			set(annotations, annotation[0], starlark.String(annotation[1]))
 		}
 	}
@@ -105,24 +105,24 @@ func scriptInput(list *ResourceList, origins origins) (*starlark.Dict, error) {
 	return input, nil
 }
 
-// takeScriptOutput replaces the objects of the list by those that the script has left, and adds its results.
-func takeScriptOutput(list *ResourceList, output *starlark.Dict, origins origins) error {
+// readScriptOutput replaces the list's objects with the script's output, and adds its results.
+func readScriptOutput(list *ResourceList, output *starlark.Dict, origins origins) error {
 	items, ok := get(output, "items").(starlark.Indexable)
 	if !ok {
 		return errors.New("items must be a list")
 	}
-	made := make([]*content.Resource, items.Len())
-	for i := range made {
+	resources := make([]*content.Resource, items.Len())
+	for i := range resources {
 		item, ok := items.Index(i).(*starlark.Dict)
 		if !ok || field(item, "apiVersion") == "" || field(item, "kind") == "" {
-			return fmt.Errorf("item %d is no Kubernetes object", i)
+			return fmt.Errorf("item %d is not a Kubernetes object", i)
 		}
 		var err error
-		if made[i], err = resourceOf(item, list.Items, origins); err != nil {
+		if resources[i], err = resourceOf(item, list.Items, origins); err != nil {
 			return fmt.Errorf("%s %s: %w", field(item, "kind"), field(get(item, "metadata"), "name"), err)
 		}
 	}
-	list.Items = made
+	list.Items = resources
 	if results := get(output, "results"); results != nil && results != starlark.None {
 		node, err := newBuilder(origins).node(results, nil, 0)
 		if err != nil {
@@ -135,37 +135,37 @@ func takeScriptOutput(list *ResourceList, output *starlark.Dict, origins origins
 	return nil
 }
 
-// resourceOf returns an item of the script's output as an object, in the text of the one that it was made from.
+// resourceOf converts an output item to an object, preserving the formatting of the input that it came from.
 func resourceOf(item *starlark.Dict, sent []*content.Resource, origins origins) (*content.Resource, error) {
 	// Copies, because the script's values are frozen by now, and several items can share them.
 	item, metadata, annotations := cloneDict(item), cloneDict(get(item, "metadata")), cloneDict(get(get(item, "metadata"), "annotations"))
-	place := map[string]string{}
-	for _, annotation := range placeAnnotations(&content.Resource{}, 0) {
+	location := map[string]string{}
+	for _, annotation := range locationAnnotations(&content.Resource{}, 0) {
 		if value, found, _ := annotations.Delete(starlark.String(annotation[0])); found {
 			text, ok := starlark.AsString(value)
 			if !ok { // an index as a number
 				text = value.String()
 			}
-			place[annotation[0]] = text
+			location[annotation[0]] = text
 		}
 	}
-	resource, before, err := readPlace(place, sent)
+	resource, before, err := readLocation(location, sent)
 	if err != nil {
 		return nil, err
 	}
-	was := before.YNode()
-	setOrRestore(metadata, "annotations", annotations, entry(was, "metadata"))
-	setOrRestore(item, "metadata", metadata, was)
-	if was != nil && same(item, was) {
+	original := before.YNode()
+	setOrRestore(metadata, "annotations", annotations, entry(original, "metadata"))
+	setOrRestore(item, "metadata", metadata, original)
+	if original != nil && equalsNode(item, original) {
 		resource.RNode = before.Copy() // the script may have listed it twice
 		return resource, nil
 	}
-	node, err := newBuilder(origins).node(item, was, 0)
+	node, err := newBuilder(origins).node(item, original, 0)
 	if err != nil {
 		return nil, err
 	}
 	document := yaml.Node{Kind: yaml.DocumentNode}
-	if was != nil && before.Document().Kind == yaml.DocumentNode {
+	if original != nil && before.Document().Kind == yaml.DocumentNode {
 		document = *before.Document() // with its comments
 	}
 	document.Content = []*yaml.Node{node}
@@ -173,12 +173,13 @@ func resourceOf(item *starlark.Dict, sent []*content.Resource, origins origins) 
 	return resource, nil
 }
 
-// setOrRestore sets a key to a dict. One that is empty, since it only held the object's place, becomes what the mapping had: {}, null or nothing.
+// setOrRestore sets a key to a dict. A dict that is empty because it only held location annotations reverts to its
+// original form: {}, null or absent.
 func setOrRestore(parent *starlark.Dict, key string, value *starlark.Dict, mapping *yaml.Node) {
-	switch was := entry(mapping, key); {
-	case value.Len() > 0 || was != nil && same(value, was):
+	switch original := entry(mapping, key); {
+	case value.Len() > 0 || original != nil && equalsNode(value, original):
 		set(parent, key, value)
-	case was != nil && same(starlark.None, was):
+	case original != nil && equalsNode(starlark.None, original):
 		set(parent, key, starlark.None)
 	default:
 		_, _, _ = parent.Delete(starlark.String(key)) // as in set
@@ -208,7 +209,7 @@ func ensureDict(parent *starlark.Dict, key string) *starlark.Dict {
 	return dict
 }
 
-// cloneDict returns a shallow copy, which is empty if the value is no dict.
+// cloneDict returns a shallow copy, which is empty if the value is not a dict.
 func cloneDict(value starlark.Value) *starlark.Dict {
 	if dict, ok := value.(*starlark.Dict); ok {
 		return dict.Union(starlark.NewDict(0))

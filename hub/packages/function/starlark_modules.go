@@ -18,7 +18,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// loadModule has the modules of the catalog's function. The catalog takes most of them from starlib, too.
+// loadModule provides the modules of the catalog's starlark function. Like the catalog, it takes most of them from
+// starlib.
 func loadModule(_ *starlark.Thread, name string) (starlark.StringDict, error) {
 	switch name {
 	case "krmfn.star":
@@ -75,20 +76,20 @@ func field(object starlark.Value, name string) string {
 	return text
 }
 
-func matchGVK(_ *starlark.Thread, function *starlark.Builtin, args starlark.Tuple, named []starlark.Tuple) (starlark.Value, error) {
+func matchGVK(_ *starlark.Thread, function *starlark.Builtin, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {
 	var object starlark.Value
 	var apiVersion, kind string
-	if err := starlark.UnpackArgs(function.Name(), args, named, "resource", &object, "api_version", &apiVersion, "kind", &kind); err != nil {
+	if err := starlark.UnpackArgs(function.Name(), args, kwargs, "resource", &object, "api_version", &apiVersion, "kind", &kind); err != nil {
 		return nil, err
 	}
 	return starlark.Bool(field(object, "apiVersion") == apiVersion && field(object, "kind") == kind), nil
 }
 
 func matchMetadata(key string) builtinFunction {
-	return func(_ *starlark.Thread, function *starlark.Builtin, args starlark.Tuple, named []starlark.Tuple) (starlark.Value, error) {
+	return func(_ *starlark.Thread, function *starlark.Builtin, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {
 		var object starlark.Value
 		var wanted string
-		if err := starlark.UnpackArgs(function.Name(), args, named, "resource", &object, key, &wanted); err != nil {
+		if err := starlark.UnpackArgs(function.Name(), args, kwargs, "resource", &object, key, &wanted); err != nil {
 			return nil, err
 		}
 		metadata := get(object, "metadata")
@@ -96,9 +97,9 @@ func matchMetadata(key string) builtinFunction {
 	}
 }
 
-func loadYAML(thread *starlark.Thread, function *starlark.Builtin, args starlark.Tuple, named []starlark.Tuple) (starlark.Value, error) {
+func loadYAML(thread *starlark.Thread, function *starlark.Builtin, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {
 	var text string
-	if err := starlark.UnpackArgs(function.Name(), args, named, "source", &text); err != nil {
+	if err := starlark.UnpackArgs(function.Name(), args, kwargs, "source", &text); err != nil {
 		return nil, err
 	}
 	asJSON, err := yaml.YAMLToJSON([]byte(text))
@@ -108,12 +109,12 @@ func loadYAML(thread *starlark.Thread, function *starlark.Builtin, args starlark
 	return starlark.Call(thread, starlarkjson.Module.Members["decode"], starlark.Tuple{starlark.String(asJSON)}, nil)
 }
 
-func dumpJSON(thread *starlark.Thread, _ *starlark.Builtin, args starlark.Tuple, named []starlark.Tuple) (starlark.Value, error) {
-	return starlark.Call(thread, starlarkjson.Module.Members["encode"], args, named)
+func dumpJSON(thread *starlark.Thread, _ *starlark.Builtin, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {
+	return starlark.Call(thread, starlarkjson.Module.Members["encode"], args, kwargs)
 }
 
-func dumpYAML(thread *starlark.Thread, function *starlark.Builtin, args starlark.Tuple, named []starlark.Tuple) (starlark.Value, error) {
-	encoded, err := dumpJSON(thread, function, args, named)
+func dumpYAML(thread *starlark.Thread, function *starlark.Builtin, args starlark.Tuple, kwargs []starlark.Tuple) (starlark.Value, error) {
+	encoded, err := dumpJSON(thread, function, args, kwargs)
 	if err != nil {
 		return nil, err
 	}

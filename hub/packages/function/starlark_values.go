@@ -15,11 +15,12 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 )
 
-// origins has the node that each dict and list of a script's input was made from, so that it keeps its text wherever the script puts it.
+// origins maps each dict and list of a script's input to its source node, so that it keeps its formatting wherever the
+// script moves it.
 type origins map[starlark.Value]*yaml.Node
 
 // value converts a node by the rules of YAML 1.2, in which NO and on are strings. Each alias becomes a copy.
-func (o origins) value(node *yaml.Node) (made starlark.Value, err error) {
+func (o origins) value(node *yaml.Node) (result starlark.Value, err error) {
 	switch target := cmp.Or(node.Alias, node); target.Kind {
 	case yaml.MappingNode:
 		dict := starlark.NewDict(len(target.Content) / 2)
@@ -30,7 +31,7 @@ func (o origins) value(node *yaml.Node) (made starlark.Value, err error) {
 			}
 			set(dict, pair.name, value)
 		}
-		made = dict
+		result = dict
 	case yaml.SequenceNode:
 		elements := make([]starlark.Value, len(target.Content))
 		for i, element := range target.Content {
@@ -38,12 +39,12 @@ func (o origins) value(node *yaml.Node) (made starlark.Value, err error) {
 				return nil, err
 			}
 		}
-		made = starlark.NewList(elements)
+		result = starlark.NewList(elements)
 	default:
 		return scalarValue(target)
 	}
-	o[made] = node
-	return made, nil
+	o[result] = node
+	return result, nil
 }
 
 func scalarValue(node *yaml.Node) (starlark.Value, error) {
@@ -109,33 +110,34 @@ func pairsOf(mapping *yaml.Node) []pair {
 	return pairs
 }
 
-// same reports whether the node stands for the value. The order of keys does not count.
-func same(value starlark.Value, node *yaml.Node) bool {
+// equalsNode reports whether a value equals a node, ignoring key order.
+func equalsNode(value starlark.Value, node *yaml.Node) bool {
 	switch node = cmp.Or(node.Alias, node); node.Kind {
 	case yaml.MappingNode:
 		dict, ok := value.(*starlark.Dict)
 		pairs := pairsOf(node)
-		return ok && dict.Len() == len(pairs) && !slices.ContainsFunc(pairs, func(p pair) bool { return !same(get(dict, p.name), p.value) })
+		return ok && dict.Len() == len(pairs) && !slices.ContainsFunc(pairs, func(p pair) bool { return !equalsNode(get(dict, p.name), p.value) })
 	case yaml.SequenceNode:
 		list, ok := value.(*starlark.List)
 		ok = ok && list.Len() == len(node.Content)
 		for i := 0; ok && i < len(node.Content); i++ {
-			ok = same(list.Index(i), node.Content[i])
+			ok = equalsNode(list.Index(i), node.Content[i])
 		}
 		return ok
 	}
-	was, err := scalarValue(node)
+	original, err := scalarValue(node)
 	if err != nil || value == nil {
 		return false
 	}
-	equal, err := starlark.Equal(value, was)
+	equal, err := starlark.Equal(value, original)
 	return equal && err == nil
 }
 
-// builder turns the values of one object into nodes. What equals the node that it was made from keeps that node's text, comments and style.
+// builder converts the values of one object to nodes. An unchanged value keeps the text, comments and style of its
+// source node.
 type builder struct {
 	origins origins
-	// anchors are the nodes with an anchor that the object has so far. An alias stays one only while it equals such a node.
+	// anchors holds the anchored nodes built so far. An alias is preserved only if its value still equals the anchor's.
 	anchors map[string]*yaml.Node
 }
 
@@ -143,48 +145,48 @@ func newBuilder(origins origins) *builder {
 	return &builder{origins: origins, anchors: map[string]*yaml.Node{}}
 }
 
-// node converts a value. was is the node that had its place before, or nil.
-func (b *builder) node(value starlark.Value, was *yaml.Node, depth int) (made *yaml.Node, err error) {
+// node converts a value. original is the node that was at this position, or nil.
+func (b *builder) node(value starlark.Value, original *yaml.Node, depth int) (result *yaml.Node, err error) {
 	if depth > content.MaxPath {
 		return nil, errors.New("a value contains itself, or is nested too deeply")
 	}
-	was = cmp.Or(was, b.origin(value), &yaml.Node{})
-	made = new(*was)
-	if was.Alias != nil {
-		if made.Alias = b.anchors[was.Value]; made.Alias != nil && same(value, made.Alias) {
-			return made, nil
+	original = cmp.Or(original, b.origin(value), &yaml.Node{})
+	result = new(*original)
+	if original.Alias != nil {
+		if result.Alias = b.anchors[original.Value]; result.Alias != nil && equalsNode(value, result.Alias) {
+			return result, nil
 		}
-		comments := *was
-		was, *made = was.Alias, *was.Alias
-		made.HeadComment, made.LineComment, made.FootComment = comments.HeadComment, comments.LineComment, comments.FootComment
+		comments := *original
+		original, *result = original.Alias, *original.Alias
+		result.HeadComment, result.LineComment, result.FootComment = comments.HeadComment, comments.LineComment, comments.FootComment
 	}
-	if _, taken := b.anchors[made.Anchor]; taken {
-		made.Anchor = ""
-	} else if made.Anchor != "" {
-		b.anchors[made.Anchor] = nil // until the node is complete
-		defer func() { b.anchors[was.Anchor] = made }()
+	if _, taken := b.anchors[result.Anchor]; taken {
+		result.Anchor = ""
+	} else if result.Anchor != "" {
+		b.anchors[result.Anchor] = nil // until the node is complete
+		defer func() { b.anchors[original.Anchor] = result }()
 	}
 	switch value := value.(type) {
 	case *starlark.Dict:
-		setKind(made, yaml.MappingNode, yaml.NodeTagMap)
-		made.Content, err = b.fields(value, was, depth+1)
+		setKind(result, yaml.MappingNode, yaml.NodeTagMap)
+		result.Content, err = b.fields(value, original, depth+1)
 	case *starlarkstruct.Struct:
 		members, dict := starlark.StringDict{}, starlark.NewDict(0)
 		value.ToStringDict(members)
 		for _, name := range members.Keys() {
 			set(dict, name, members[name])
 		}
-		setKind(made, yaml.MappingNode, yaml.NodeTagMap)
-		made.Content, err = b.fields(dict, was, depth+1)
+		setKind(result, yaml.MappingNode, yaml.NodeTagMap)
+		result.Content, err = b.fields(dict, original, depth+1)
 	case starlark.Iterable:
-		setKind(made, yaml.SequenceNode, yaml.NodeTagSeq)
-		made.Content, err = b.elements(slices.Collect(starlark.Elements(value)), was, depth+1)
+		setKind(result, yaml.SequenceNode, yaml.NodeTagSeq)
+		result.Content, err = b.elements(slices.Collect(starlark.Elements(value)), original, depth+1)
 	default:
-		if was.Kind != yaml.ScalarNode || !same(value, was) {
-			err = setScalar(made, value)
+		if original.Kind != yaml.ScalarNode || !equalsNode(value, original) {
+			err = setScalar(result, value)
 		}
 	}
-	return made, err
+	return result, err
 }
 
 func (b *builder) origin(value starlark.Value) *yaml.Node {
@@ -201,11 +203,11 @@ func setKind(node *yaml.Node, kind yaml.Kind, tag string) {
 	}
 }
 
-// fields returns the keys and values of a mapping: those that it had in their order, and then the new ones.
-func (b *builder) fields(dict *starlark.Dict, was *yaml.Node, depth int) (made []*yaml.Node, err error) {
+// fields returns the keys and values of a mapping: existing keys in their original order, then new keys.
+func (b *builder) fields(dict *starlark.Dict, original *yaml.Node, depth int) (result []*yaml.Node, err error) {
 	var pairs []pair
-	if was.Kind == yaml.MappingNode {
-		pairs = pairsOf(was)
+	if original.Kind == yaml.MappingNode {
+		pairs = pairsOf(original)
 	}
 	known := make(map[string]bool, len(pairs))
 	for _, p := range pairs {
@@ -220,11 +222,11 @@ func (b *builder) fields(dict *starlark.Dict, was *yaml.Node, depth int) (made [
 			pairs = append(pairs, pair{name: name, key: stringNode(name)})
 		}
 	}
-	made = b.mergeKey(dict, was, pairs)
-	merges := made != nil
+	result = b.mergeKey(dict, original, pairs)
+	merges := result != nil
 	for _, p := range pairs {
 		value := get(dict, p.name)
-		if value == nil || merges && p.inherited && same(value, p.value) {
+		if value == nil || merges && p.inherited && equalsNode(value, p.value) {
 			continue
 		}
 		node, err := b.node(value, p.value, depth)
@@ -233,32 +235,33 @@ func (b *builder) fields(dict *starlark.Dict, was *yaml.Node, depth int) (made [
 		}
 		key := new(*cmp.Or(p.key.Alias, p.key))
 		key.Anchor = ""
-		made = append(made, key, node)
+		result = append(result, key, node)
 	}
-	return made, nil
+	return result, nil
 }
 
 // mergeKey returns the "<<: *anchor" of a mapping if it can stay: the anchor's value is unchanged, and the script has deleted none of its keys.
-func (b *builder) mergeKey(dict *starlark.Dict, was *yaml.Node, pairs []pair) []*yaml.Node {
-	alias := entry(was, "<<")
+func (b *builder) mergeKey(dict *starlark.Dict, original *yaml.Node, pairs []pair) []*yaml.Node {
+	alias := entry(original, "<<")
 	if alias == nil || alias.Alias == nil || b.anchors[alias.Value] == nil {
 		return nil
 	}
 	inherited, err := origins{}.value(alias)
-	if err != nil || !same(inherited, b.anchors[alias.Value]) ||
+	if err != nil || !equalsNode(inherited, b.anchors[alias.Value]) ||
 		slices.ContainsFunc(pairs, func(p pair) bool { return get(dict, p.name) == nil && get(inherited, p.name) != nil }) {
 		return nil
 	}
 	kept := new(*alias)
 	kept.Alias = b.anchors[alias.Value]
-	return []*yaml.Node{new(*was.Content[slices.Index(was.Content, alias)-1]), kept}
+	return []*yaml.Node{new(*original.Content[slices.Index(original.Content, alias)-1]), kept}
 }
 
-// elements returns those of a list. Each is matched with the old element that it is or equals, or else with a removed one at its index.
-func (b *builder) elements(values []starlark.Value, was *yaml.Node, depth int) (made []*yaml.Node, err error) {
+// elements returns the nodes of a list. Each is matched with the identical or equal old element, or else with a removed
+// element at its index.
+func (b *builder) elements(values []starlark.Value, original *yaml.Node, depth int) (result []*yaml.Node, err error) {
 	var old []*yaml.Node
-	if was.Kind == yaml.SequenceNode {
-		old = was.Content
+	if original.Kind == yaml.SequenceNode {
+		old = original.Content
 	}
 	scalars := map[string][]*yaml.Node{}
 	for _, element := range old {
@@ -268,27 +271,27 @@ func (b *builder) elements(values []starlark.Value, was *yaml.Node, depth int) (
 			}
 		}
 	}
-	made, used := make([]*yaml.Node, len(values)), map[*yaml.Node]bool{}
+	result, used := make([]*yaml.Node, len(values)), map[*yaml.Node]bool{}
 	for i, value := range values {
 		switch value.(type) {
 		case starlark.String, starlark.Int, starlark.Float, starlark.Bool, starlark.NoneType:
 			if equal := scalars[value.String()]; len(equal) > 0 {
-				made[i], scalars[value.String()] = equal[0], equal[1:]
+				result[i], scalars[value.String()] = equal[0], equal[1:]
 			}
 		default:
-			made[i] = b.origin(value)
+			result[i] = b.origin(value)
 		}
-		used[made[i]] = true
+		used[result[i]] = true
 	}
 	for i, value := range values {
-		if made[i] == nil && i < len(old) && !used[old[i]] {
-			made[i] = old[i]
+		if result[i] == nil && i < len(old) && !used[old[i]] {
+			result[i] = old[i]
 		}
-		if made[i], err = b.node(value, made[i], depth); err != nil {
+		if result[i], err = b.node(value, result[i], depth); err != nil {
 			return nil, err
 		}
 	}
-	return made, nil
+	return result, nil
 }
 
 func setScalar(node *yaml.Node, value starlark.Value) error {

@@ -15,51 +15,51 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Annotations that tell functions in other processes where an object is. Functions that were written before the first pair existed know the
-// second one only.
+// Annotations that pass an object's location to out-of-process functions. Older functions know only the legacy pair.
 const (
 	pathAnnotation        = "internal.config.kubernetes.io/path"
 	indexAnnotation       = "internal.config.kubernetes.io/index"
 	legacyPathAnnotation  = "config.kubernetes.io/path"
 	legacyIndexAnnotation = "config.kubernetes.io/index"
-	// idAnnotation is the place in the list that was sent, by which an object is known wherever the function moves it.
+	// idAnnotation is the object's index in the input list, which identifies it even if the function moves it.
 	idAnnotation = "internal.config.kubernetes.io/id"
 )
 
-// placeAnnotations returns the keys and values that tell a function where the object is.
-func placeAnnotations(item *content.Resource, id int) [][2]string {
+// locationAnnotations returns the annotations that describe an object's location.
+func locationAnnotations(item *content.Resource, id int) [][2]string {
 	index := strconv.Itoa(item.Index)
 	return [][2]string{
 		{pathAnnotation, item.File}, {indexAnnotation, index}, {legacyPathAnnotation, item.File}, {legacyIndexAnnotation, index}, {idAnnotation, strconv.Itoa(id)},
 	}
 }
 
-// readPlace returns an object without a node at the place that its annotations name, and the one that it was made from, which is empty for a new one.
-func readPlace(annotations map[string]string, sent []*content.Resource) (placed, before *content.Resource, err error) {
+// readLocation returns a Resource with only the annotated location, and the matching input object, which is empty for a
+// new object.
+func readLocation(annotations map[string]string, sent []*content.Resource) (located, before *content.Resource, err error) {
 	before = &content.Resource{}
 	if id, err := strconv.Atoi(annotations[idAnnotation]); err == nil && id >= 0 && id < len(sent) {
 		before = sent[id]
 	}
-	placed = &content.Resource{File: changedFrom(before.File, annotations[pathAnnotation], annotations[legacyPathAnnotation])}
+	located = &content.Resource{File: changedFrom(before.File, annotations[pathAnnotation], annotations[legacyPathAnnotation])}
 	if index := changedFrom(strconv.Itoa(before.Index), annotations[indexAnnotation], annotations[legacyIndexAnnotation]); index != "" {
-		if placed.Index, err = strconv.Atoi(index); err != nil {
-			return nil, nil, fmt.Errorf("the index %q of an object in %s is no number", index, placed.File)
+		if located.Index, err = strconv.Atoi(index); err != nil {
+			return nil, nil, fmt.Errorf("the index %q of an object in %s is not a number", index, located.File)
 		}
 	}
-	return placed, before, nil
+	return located, before, nil
 }
 
-// encodeList writes a list as YAML, as the KRM functions specification has it.
+// encodeList encodes a list as YAML, according to the KRM functions specification.
 func encodeList(list *ResourceList) ([]byte, error) {
 	items := make([]*yaml.Node, 0, len(list.Items))
 	for i, item := range list.Items {
-		placed := item.Copy()
-		for _, annotation := range placeAnnotations(item, i) {
-			if err := placed.PipeE(yaml.SetAnnotation(annotation[0], annotation[1])); err != nil {
+		located := item.Copy()
+		for _, annotation := range locationAnnotations(item, i) {
+			if err := located.PipeE(yaml.SetAnnotation(annotation[0], annotation[1])); err != nil {
 				return nil, fmt.Errorf("%s: %w", item.Place(), err)
 			}
 		}
-		items = append(items, placed.YNode())
+		items = append(items, located.YNode())
 	}
 	fields := []*yaml.Node{
 		yaml.NewStringRNode("apiVersion").YNode(), yaml.NewStringRNode("config.kubernetes.io/v1").YNode(),
@@ -73,14 +73,14 @@ func encodeList(list *ResourceList) ([]byte, error) {
 	return []byte(text), err
 }
 
-// decodeList reads a list. The objects that were sent before, if there are any, are replaced by those that were made of them.
+// decodeList decodes a list. Objects that match an input in sent get their formatting restored.
 func decodeList(text []byte, sent []*content.Resource) (*ResourceList, error) {
 	root, err := yaml.Parse(string(text))
 	if err != nil {
 		return nil, err
 	}
 	if root.GetKind() != "ResourceList" {
-		return nil, errors.New("it is no ResourceList")
+		return nil, errors.New("it is not a ResourceList")
 	}
 	list := &ResourceList{}
 	if config := root.Field("functionConfig"); config != nil && !yaml.IsMissingOrNull(config.Value) {
@@ -105,14 +105,14 @@ func decodeList(text []byte, sent []*content.Resource) (*ResourceList, error) {
 
 func decodeItem(node *yaml.RNode, sent []*content.Resource) (*content.Resource, error) {
 	if node.YNode().Kind != yaml.MappingNode || node.GetApiVersion() == "" || node.GetKind() == "" {
-		return nil, errors.New("one of its items is no Kubernetes object")
+		return nil, errors.New("one of its items is not a Kubernetes object")
 	}
-	resource, before, err := readPlace(node.GetAnnotations(), sent)
+	resource, before, err := readLocation(node.GetAnnotations(), sent)
 	if err != nil {
 		return nil, err
 	}
 	resource.RNode = node
-	for _, annotation := range placeAnnotations(resource, 0) {
+	for _, annotation := range locationAnnotations(resource, 0) {
 		if err := node.PipeE(yaml.ClearAnnotation(annotation[0])); err != nil {
 			return nil, err
 		}
@@ -123,7 +123,8 @@ func decodeItem(node *yaml.RNode, sent []*content.Resource) (*content.Resource, 
 	return resource, restore(before, resource)
 }
 
-// changedFrom returns the one of two annotations with the same meaning that a function has changed, since many only know one.
+// changedFrom returns whichever of two equivalent annotations a function has changed, since many functions know only
+// one.
 func changedFrom(before, current, legacy string) string {
 	if current == before || current == "" {
 		return cmp.Or(legacy, current)
@@ -131,8 +132,7 @@ func changedFrom(before, current, legacy string) string {
 	return current
 }
 
-// restore gives an object the text that it had, as far as the function did not change it. Functions that work on values lose comments and the order
-// of fields.
+// restore restores an object's formatting. Functions that work on decoded values lose comments and field order.
 func restore(before, after *content.Resource) error {
 	same, err := sameValue(before.RNode, after.RNode)
 	if err != nil {
@@ -158,7 +158,7 @@ func sameValue(a, b *yaml.RNode) (bool, error) {
 	return reflect.DeepEqual(values[0], values[1]), nil
 }
 
-// decodeResults reads what a function reports: a list, or from older functions a mapping that has it.
+// decodeResults decodes a function's results: a list or, from older functions, a mapping with items.
 func decodeResults(results *yaml.RNode) ([]v1alpha1.ResultItem, error) {
 	if items := results.Field("items"); results.YNode().Kind == yaml.MappingNode && items != nil {
 		results = items.Value

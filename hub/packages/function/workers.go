@@ -22,42 +22,44 @@ const (
 	deadline = time.Minute
 )
 
-// Workers run functions in processes of their own: a script, or a few lines of configuration, can take any time and any memory.
+// Workers run functions in subprocesses, because a script or a few lines of configuration can use unbounded time and
+// memory.
 type Workers struct {
-	pool *worker.Pool[question, finished]
+	pool *worker.Pool[workerRequest, workerResponse]
 }
 
-// question is a built-in function with a list as encodeNodes writes it.
-type question struct {
+// workerRequest is the name of a built-in function and its input, as written by encodeNodes.
+type workerRequest struct {
 	Function string
 	List     []byte
 }
 
-// finished has the list that the function made, or its error and the results up to that.
-type finished struct {
+// workerResponse is the function's output, or its error and the results so far.
+type workerResponse struct {
 	List    []byte
 	Error   string
 	Results []v1alpha1.ResultItem
 }
 
-// NewWorkers makes Workers. The program must call ServeIfWorker first thing in main.
+// NewWorkers returns a worker pool. The program must call ServeIfWorker first thing in main.
 func NewWorkers(options worker.Options) *Workers {
 	options.Kind, options.Deadline = workerKind, cmp.Or(options.Deadline, deadline)
-	return &Workers{pool: worker.NewPool[question, finished](options)}
+	return &Workers{pool: worker.NewPool[workerRequest, workerResponse](options)}
 }
 
-// Start keeps the Workers until ctx ends.
+// Start blocks until ctx is done, and then closes the Workers.
 func (w *Workers) Start(ctx context.Context) error {
 	<-ctx.Done()
 	w.Close()
 	return nil
 }
 
-// Close ends the processes.
+// Close stops the processes.
 func (w *Workers) Close() { w.pool.Close() }
 
-// ServeIfWorker runs functions or kustomize for another process, where this one was started to do so, and ends it then. Otherwise it returns at once.
-// Unlike the other functions of this name, it leaves the evaluator to a later call, such as evaluate.ServeIfWorkerWith.
+// ServeIfWorker serves function, kustomize or dependency requests and then exits, if this process was started as such a
+// worker. Otherwise it returns immediately. Unlike the other functions of this name, it leaves the evaluator to a later
+// call, such as evaluate.ServeIfWorkerWith.
 func ServeIfWorker() {
 	workers.ServeKind(kustomize.WorkerKind)
 	workers.ServeKind(dependency.WorkerKind)
@@ -65,21 +67,21 @@ func ServeIfWorker() {
 }
 
 func init() {
-	answer := func(asked question) finished {
-		list, err := decodeNodes(asked.List)
+	handle := func(request workerRequest) workerResponse {
+		list, err := decodeNodes(request.List)
 		if err != nil {
-			return finished{Error: err.Error()}
+			return workerResponse{Error: err.Error()}
 		}
-		made, err := answer(builtin[asked.Function], list)
+		output, err := runBounded(builtin[request.Function], list)
 		if err != nil {
-			return finished{Error: err.Error(), Results: list.Results}
+			return workerResponse{Error: err.Error(), Results: list.Results}
 		}
-		return finished{List: made}
+		return workerResponse{List: output}
 	}
-	workers.Register(workerKind, func() { worker.Serve(workerKind, answer) })
+	workers.Register(workerKind, func() { worker.Serve(workerKind, handle) })
 }
 
-func answer(function Runner, list *ResourceList) ([]byte, error) {
+func runBounded(function Runner, list *ResourceList) ([]byte, error) {
 	limit := list.SizeLimit()
 	if err := function.Run(context.Background(), list); err != nil {
 		return nil, err
@@ -90,27 +92,27 @@ func answer(function Runner, list *ResourceList) ([]byte, error) {
 	return encodeNodes(list)
 }
 
-// run has a worker run a built-in function. What takes too much is ended, and is an error of the function.
+// run runs a built-in function in a worker. A function that exceeds a limit is killed and fails.
 func (w *Workers) run(ctx context.Context, name string, list *ResourceList) error {
 	sent, err := encodeNodes(list)
 	if err != nil {
 		return fmt.Errorf("send the objects to a worker process: %w", err)
 	}
 	key := sha256.Sum256(sent)
-	answer, err := w.pool.Call(ctx, string(key[:]), question{Function: name, List: sent})
+	response, err := w.pool.Call(ctx, string(key[:]), workerRequest{Function: name, List: sent})
 	if exceeded := (*worker.Exceeded)(nil); errors.As(err, &exceeded) {
 		return fmt.Errorf("the function %w", exceeded)
 	}
 	if err != nil {
 		return err
 	}
-	if answer.Error != "" {
-		list.Results = answer.Results
-		return errors.New(answer.Error)
+	if response.Error != "" {
+		list.Results = response.Results
+		return errors.New(response.Error)
 	}
-	returned, err := decodeNodes(answer.List)
+	returned, err := decodeNodes(response.List)
 	if err != nil {
-		return fmt.Errorf("read the objects that a worker process made: %w", err)
+		return fmt.Errorf("decode the output of a worker process: %w", err)
 	}
 	list.Items, list.Results = returned.Items, returned.Results
 	return nil
