@@ -1,4 +1,3 @@
-// Package evaluator is the protocol of function runners.
 package evaluator
 
 //go:generate protoc --go_out=. --go_opt=paths=source_relative --go-grpc_out=. --go-grpc_opt=paths=source_relative evaluator.proto
