@@ -11,7 +11,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/transport"
 )
 
-// ErrAddress says that an address can never work, whatever happens to the server or the credentials.
+// ErrAddress means that an address is invalid, regardless of the server or the credentials.
 var ErrAddress = errors.New("invalid address of a git repository")
 
 var hasPassword = regexp.MustCompile(`://[^/@]*:[^/]*@`)

@@ -9,162 +9,165 @@ import (
 )
 
 const (
-	// patience bounds each call of a server, patiencePerMiB is added for what it sends, and answer is how long it may take until it says what it has.
-	patience       = 2 * time.Minute
-	patiencePerMiB = 5 * time.Second
-	answer         = 30 * time.Second
-	// silence is how long a repository is left alone after that.
-	silence = time.Minute
-	// queue is how long a call waits for others of which none goes on: while it waits, it holds up whoever would do something else.
-	queue = 3 * time.Second
-	// maxPerServer is how many calls one server can have at a time, and maxCalls how many there are of all.
+	// callTimeout bounds each call, and timeoutPerMiB extends it as data arrives. listTimeout bounds the listing of
+	// references.
+	callTimeout   = 2 * time.Minute
+	timeoutPerMiB = 5 * time.Second
+	listTimeout   = 30 * time.Second
+	// timeoutBackoff is how long calls to a repository fail fast after a timeout.
+	timeoutBackoff = time.Minute
+	// stallTimeout is how long a call waits in a queue that makes no progress. A waiting call blocks a reconcile
+	// worker.
+	stallTimeout = 3 * time.Second
+	// maxPerServer and maxCalls limit concurrent calls per server and in total.
 	maxPerServer = 2
 	maxCalls     = 8
 )
 
-// ErrBusy says that others wait for an answer of the same server, or of too many.
+// ErrBusy means that a concurrency limit is reached, and the calls in flight make no progress.
 var ErrBusy = errors.New("is busy: it is retried")
 
-// line is where calls wait for their turn.
-type line struct {
-	turns chan struct{}
-	moved atomic.Int64 // when somebody last got a turn or was done with it, in Unix nanoseconds
+// limiter is a semaphore whose waiters give up when it stalls.
+type limiter struct {
+	slots        chan struct{}
+	lastProgress atomic.Int64 // time of the last acquire or release, in Unix nanoseconds
 }
 
-func newLine(turns int) *line { return &line{turns: make(chan struct{}, turns)} }
+func newLimiter(slots int) *limiter { return &limiter{slots: make(chan struct{}, slots)} }
 
-// enter waits for a turn, as long as the line moves.
-func (l *line) enter(ctx context.Context) error {
+// acquire waits for a slot. It returns ErrBusy after stallTimeout without progress.
+func (l *limiter) acquire(ctx context.Context) error {
 	select {
-	case l.turns <- struct{}{}:
-		l.move()
+	case l.slots <- struct{}{}:
+		l.markProgress()
 		return nil
 	default:
 	}
 	for {
-		left := queue - time.Since(time.Unix(0, l.moved.Load()))
-		if left <= 0 {
+		remaining := stallTimeout - time.Since(time.Unix(0, l.lastProgress.Load()))
+		if remaining <= 0 {
 			return ErrBusy
 		}
 		select {
-		case l.turns <- struct{}{}:
-			l.move()
+		case l.slots <- struct{}{}:
+			l.markProgress()
 			return nil
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(left):
+		case <-time.After(remaining):
 		}
 	}
 }
 
-func (l *line) move() { l.moved.Store(time.Now().UnixNano()) }
+func (l *limiter) markProgress() { l.lastProgress.Store(time.Now().UnixNano()) }
 
-func (l *line) leave() {
-	l.move()
-	<-l.turns
+func (l *limiter) release() {
+	l.markProgress()
+	<-l.slots
 }
 
-// Limit sets how many calls there are at a time. It must come before the first one.
-func (r *Remotes) Limit(calls int) { r.calls = newLine(max(calls, 1)) }
+// Limit sets the maximum number of concurrent calls. It must be called before the first call.
+func (r *Remotes) Limit(calls int) { r.calls = newLimiter(max(calls, 1)) }
 
-// call does something with a repository, which nobody else does meanwhile. It returns in time also where the server never answers, so that only those wait who
-// need that server.
+// call runs do with exclusive access to a repository. It times out even if the server never responds, so an
+// unresponsive server blocks only its own callers.
 func call[T any](ctx context.Context, r *Remote, do func(ctx context.Context) (T, error)) (T, error) {
-	type outcome struct {
+	type callResult struct {
 		value T
 		err   error
 	}
-	var done outcome
-	if since := r.silent.Load(); since != nil && time.Since(*since) < silence {
-		return done.value, fmt.Errorf("git repository %s has not answered in time: it is tried again in a minute", r.url)
+	var result callResult
+	if since := r.timedOutAt.Load(); since != nil && time.Since(*since) < timeoutBackoff {
+		return result.value, fmt.Errorf("git repository %s timed out: it is retried in a minute", r.url)
 	}
-	if err := r.enter(ctx); err != nil {
-		return done.value, fmt.Errorf("git repository %s %w", r.url, err)
+	if err := r.acquire(ctx); err != nil {
+		return result.value, fmt.Errorf("git repository %s %w", r.url, err)
 	}
-	defer r.server.leave()
-	defer r.all.calls.leave()
-	limited, cancel := context.WithCancelCause(context.WithValue(ctx, calledKey{}, r))
+	defer r.server.release()
+	defer r.pool.calls.release()
+	limited, cancel := context.WithCancelCause(context.WithValue(ctx, remoteKey{}, r))
 	defer cancel(nil)
-	timer := time.AfterFunc(patience, func() { cancel(context.DeadlineExceeded) })
+	timer := time.AfterFunc(callTimeout, func() { cancel(context.DeadlineExceeded) })
 	defer timer.Stop()
-	r.timer, r.ends = timer, time.Now().Add(patience)
-	ended := make(chan outcome, 1)
+	r.timer, r.deadline = timer, time.Now().Add(callTimeout)
+	results := make(chan callResult, 1)
 	go func() {
-		var made outcome
+		var out callResult
 		defer func() {
-			if problem := recover(); problem != nil { // what a server sends must not end the hub
-				made.err = fmt.Errorf("git repository %s cannot be read: %v", r.url, problem)
+			if panicked := recover(); panicked != nil { // a malformed response must not crash the hub
+				out.err = fmt.Errorf("git repository %s cannot be read: %v", r.url, panicked)
 			}
 			r.release()
-			ended <- made
+			results <- out
 		}()
-		made.value, made.err = do(limited)
+		out.value, out.err = do(limited)
 	}()
 	select {
-	case done = <-ended:
+	case result = <-results:
 	case <-limited.Done():
 		select {
-		case done = <-ended:
-		case <-time.After(time.Second): // not every step heeds the context
-			done.err = limited.Err()
+		case result = <-results:
+		case <-time.After(time.Second): // some go-git operations ignore the context
+			result.err = limited.Err()
 		}
 	}
-	if done.err != nil && limited.Err() != nil {
-		done.err = fmt.Errorf("git repository %s: %w", r.url, context.Cause(limited))
+	if result.err != nil && limited.Err() != nil {
+		result.err = fmt.Errorf("git repository %s: %w", r.url, context.Cause(limited))
 	}
-	if ctx.Err() == nil && (limited.Err() != nil || errors.Is(done.err, context.DeadlineExceeded)) {
+	if ctx.Err() == nil && (limited.Err() != nil || errors.Is(result.err, context.DeadlineExceeded)) {
 		now := time.Now()
-		r.silent.Store(&now)
+		r.timedOutAt.Store(&now)
 	}
-	return done.value, done.err
+	return result.value, result.err
 }
 
-type calledKey struct{}
+type remoteKey struct{}
 
-// called returns the repository of a call, or nil. The library shares its transports among all repositories, and passes them only the context.
-func called(ctx context.Context) *Remote {
-	remote, _ := ctx.Value(calledKey{}).(*Remote)
+// remoteFromContext returns the Remote of the current call, or nil. go-git shares its transports among all
+// repositories, and passes them only the context.
+func remoteFromContext(ctx context.Context) *Remote {
+	remote, _ := ctx.Value(remoteKey{}).(*Remote)
 	return remote
 }
 
-// received gives the present call more time for what the server has sent.
-func (r *Remote) received(size int) {
-	r.ends = r.ends.Add(time.Duration(size) * patiencePerMiB >> 20)
-	r.timer.Reset(time.Until(r.ends))
+// extendDeadline extends the current call's deadline in proportion to the bytes received.
+func (r *Remote) extendDeadline(size int) {
+	r.deadline = r.deadline.Add(time.Duration(size) * timeoutPerMiB >> 20)
+	r.timer.Reset(time.Until(r.deadline))
 }
 
-// enter waits for a turn at the repository, at its server, and among all calls.
-func (r *Remote) enter(ctx context.Context) error {
-	if err := r.own.enter(ctx); err != nil {
+// acquire takes a slot of the repository's, the server's and the global limiter.
+func (r *Remote) acquire(ctx context.Context) error {
+	if err := r.lock.acquire(ctx); err != nil {
 		return err
 	}
-	if err := r.server.enter(ctx); err != nil {
+	if err := r.server.acquire(ctx); err != nil {
 		r.release()
 		return err
 	}
-	if err := r.all.calls.enter(ctx); err != nil {
-		r.server.leave()
+	if err := r.pool.calls.acquire(ctx); err != nil {
+		r.server.release()
 		r.release()
 		return err
 	}
 	return nil
 }
 
-// release ends the turn at the repository. The copy of one that was put aside meanwhile goes.
+// release frees the repository's slot, and deletes the clone if it was evicted meanwhile.
 func (r *Remote) release() {
-	r.own.leave()
-	if r.aside.Load() {
-		r.putAside()
+	r.lock.release()
+	if r.evicted.Load() {
+		r.evict()
 	}
 }
 
-// putAside deletes the copy, now or when nobody uses it any more.
-func (r *Remote) putAside() {
-	r.aside.Store(true)
+// evict deletes the clone now, or when the current call releases it.
+func (r *Remote) evict() {
+	r.evicted.Store(true)
 	select {
-	case r.own.turns <- struct{}{}:
+	case r.lock.slots <- struct{}{}:
 		r.drop()
-		r.own.leave()
-	default: // release looks again
+		r.lock.release()
+	default: // in use; release retries
 	}
 }

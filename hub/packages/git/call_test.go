@@ -10,30 +10,30 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/storer"
 )
 
-func TestALineIsLeftOnlyWhereItDoesNotMove(t *testing.T) {
+func TestLimiterTimesOutOnlyWhenStalled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		line := newLine(1)
-		if err := line.enter(t.Context()); err != nil {
+		l := newLimiter(1)
+		if err := l.acquire(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		got := make(chan error, 1)
-		go func() { got <- line.enter(t.Context()) }()
+		go func() { got <- l.acquire(t.Context()) }()
 		for range 5 {
-			time.Sleep(queue / 2)
-			line.move()
+			time.Sleep(stallTimeout / 2)
+			l.markProgress()
 		}
-		line.leave()
+		l.release()
 		if err := <-got; err != nil {
-			t.Errorf("while others got their turns: %v", err)
+			t.Errorf("with progress: %v", err)
 		}
-		if err := line.enter(t.Context()); err != ErrBusy {
-			t.Errorf("behind one that never ends: got %v, want %v", err, ErrBusy)
+		if err := l.acquire(t.Context()); err != ErrBusy {
+			t.Errorf("when stalled: got %v, want %v", err, ErrBusy)
 		}
 	})
 }
 
-// A repository can take long to arrive, as long as it does arrive.
-func TestACallTakesLongerWhereAServerSendsMuch(t *testing.T) {
+// A slow transfer does not time out while enough data keeps arriving.
+func TestReceivedDataExtendsDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		remote, err := newRemotes(t).Get("http://example.com/a", Credentials{})
 		if err != nil {
@@ -44,10 +44,10 @@ func TestACallTakesLongerWhereAServerSendsMuch(t *testing.T) {
 				if err := remote.open(); err != nil {
 					return nil, err
 				}
-				writer, err := remote.copy.Storer.(storer.PackfileWriter).PackfileWriter()
+				writer, err := remote.clone.Storer.(storer.PackfileWriter).PackfileWriter()
 				for range 5 {
-					_, written := writer.Write(make([]byte, size))
-					err = errors.Join(err, written)
+					_, writeErr := writer.Write(make([]byte, size))
+					err = errors.Join(err, writeErr)
 					time.Sleep(time.Minute)
 				}
 				return nil, errors.Join(err, ctx.Err())
@@ -55,7 +55,7 @@ func TestACallTakesLongerWhereAServerSendsMuch(t *testing.T) {
 			if !errors.Is(err, want) {
 				t.Errorf("with %d bytes each minute: got %v, want %v", size, err, want)
 			}
-			time.Sleep(time.Hour) // until it is asked again
+			time.Sleep(time.Hour) // outlast timeoutBackoff
 		}
 	})
 }

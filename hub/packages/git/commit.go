@@ -15,21 +15,21 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 )
 
-// writer makes the objects of a commit, and notes which ones the server needs.
+// writer creates the objects of a commit, and records which ones must be pushed.
 type writer struct {
-	remote *Remote
-	made   []plumbing.Hash
+	remote  *Remote
+	written []plumbing.Hash
 }
 
-// store writes one object into the copy.
+// store writes one object into the clone.
 func (w *writer) store(encode func(plumbing.EncodedObject) error) (plumbing.Hash, error) {
-	encoded := w.remote.copy.Storer.NewEncodedObject()
+	encoded := w.remote.clone.Storer.NewEncodedObject()
 	if err := encode(encoded); err != nil {
 		return plumbing.ZeroHash, err
 	}
-	hash, err := w.remote.copy.Storer.SetEncodedObject(encoded)
-	if err == nil && !slices.Contains(w.made, hash) {
-		w.made = append(w.made, hash)
+	hash, err := w.remote.clone.Storer.SetEncodedObject(encoded)
+	if err == nil && !slices.Contains(w.written, hash) {
+		w.written = append(w.written, hash)
 	}
 	return hash, err
 }
@@ -46,8 +46,9 @@ func (w *writer) blob(text string) (plumbing.Hash, error) {
 	})
 }
 
-// contents writes the folder of a package. Revisions that earlier releases stored list no executables, so a package without any leaves the modes as they
-// are in the folder before, which may be nil, unless the publication has exact modes.
+// contents writes the tree of a package. Revisions stored by earlier releases list no executables. Unless the
+// publication has exact modes, a package without any therefore keeps the modes of the previous tree, before, which may
+// be nil.
 func (w *writer) contents(publication Publication, before *object.Tree) (plumbing.Hash, error) {
 	files, executables := publication.Files, publication.Files.Executables()
 	if len(executables) == 0 && before != nil && !publication.ExactModes {
@@ -63,14 +64,14 @@ func (w *writer) contents(publication Publication, before *object.Tree) (plumbin
 
 // folder writes the tree of these files. Their paths in executables begin with prefix.
 func (w *writer) folder(files content.Files, prefix string, executables map[string]bool) (plumbing.Hash, error) {
-	below := map[string]content.Files{}
+	subdirs := map[string]content.Files{}
 	var entries []object.TreeEntry
 	for _, name := range files.Paths() {
 		if first, rest, nested := strings.Cut(name, "/"); nested {
-			if below[first] == nil {
-				below[first] = content.Files{}
+			if subdirs[first] == nil {
+				subdirs[first] = content.Files{}
 			}
-			below[first][rest] = files[name]
+			subdirs[first][rest] = files[name]
 			continue
 		}
 		hash, err := w.blob(files[name])
@@ -83,8 +84,8 @@ func (w *writer) folder(files content.Files, prefix string, executables map[stri
 		}
 		entries = append(entries, object.TreeEntry{Name: name, Mode: mode, Hash: hash})
 	}
-	for _, name := range slices.Sorted(maps.Keys(below)) {
-		hash, err := w.folder(below[name], prefix+name+"/", executables)
+	for _, name := range slices.Sorted(maps.Keys(subdirs)) {
+		hash, err := w.folder(subdirs[name], prefix+name+"/", executables)
 		if err != nil {
 			return plumbing.ZeroHash, err
 		}
@@ -105,19 +106,19 @@ func (w *writer) tree(entries []object.TreeEntry) (plumbing.Hash, error) {
 	return w.store((&object.Tree{Entries: entries}).Encode)
 }
 
-// replace returns the tree with a folder in place of what it has there.
+// replace writes a copy of tree in which directory points to folder.
 func (w *writer) replace(tree *object.Tree, directory string, folder plumbing.Hash) (plumbing.Hash, error) {
 	first, rest, nested := strings.Cut(directory, "/")
 	if nested {
-		var below *object.Tree
+		var subtree *object.Tree
 		if tree != nil {
 			found, err := w.remote.folderIn(tree, first)
 			if err != nil {
 				return plumbing.ZeroHash, err
 			}
-			below = found
+			subtree = found
 		}
-		hash, err := w.replace(below, rest, folder)
+		hash, err := w.replace(subtree, rest, folder)
 		if err != nil {
 			return plumbing.ZeroHash, err
 		}
@@ -132,16 +133,16 @@ func (w *writer) replace(tree *object.Tree, directory string, folder plumbing.Ha
 
 // commit puts the folder of the package on top of a commit, which is nil in an empty repository.
 func (w *writer) commit(parent *object.Commit, folder plumbing.Hash, publication Publication) (_ plumbing.Hash, err error) {
-	made := &object.Commit{Author: publication.signature(), Committer: publication.signature(), Message: publication.message()}
+	commit := &object.Commit{Author: publication.signature(), Committer: publication.signature(), Message: publication.message()}
 	var root *object.Tree
 	if parent != nil {
-		made.ParentHashes = []plumbing.Hash{parent.Hash}
+		commit.ParentHashes = []plumbing.Hash{parent.Hash}
 		if root, err = parent.Tree(); err != nil {
 			return plumbing.ZeroHash, err
 		}
 	}
-	if made.TreeHash, err = w.replace(root, publication.Directory, folder); err != nil {
+	if commit.TreeHash, err = w.replace(root, publication.Directory, folder); err != nil {
 		return plumbing.ZeroHash, fmt.Errorf("writing the folders: %w", err)
 	}
-	return w.store(made.Encode)
+	return w.store(commit.Encode)
 }

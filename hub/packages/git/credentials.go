@@ -16,11 +16,11 @@ import (
 	"wheelwright.dev/wheelwright/hub/internal/githost"
 )
 
-// Credentials are what a server asks for, and how to recognize the server. All are optional.
+// Credentials authenticate the client and verify the server. All fields are optional.
 type Credentials struct {
 	Username, Password string
 	BearerToken        string
-	// SSHKey is a private key, and KnownHosts says which servers it may be used for, in the format of ssh.
+	// SSHKey is a private key, and KnownHosts lists the trusted host keys in known_hosts format.
 	SSHKey, KnownHosts string
 	// CA holds PEM certificates that are trusted in addition to those of the system.
 	CA string
@@ -47,8 +47,8 @@ func (c Credentials) usesApp(endpoint *transport.Endpoint) bool {
 	return endpoint.Protocol != "ssh" && c.app() != githost.App{}
 }
 
-// method returns what go-git takes. It needs a folder for a temporary file.
-func (c Credentials) method(endpoint *transport.Endpoint, dir string) (transport.AuthMethod, error) {
+// authMethod returns the go-git authentication method. dir is used for a temporary file.
+func (c Credentials) authMethod(endpoint *transport.Endpoint, dir string) (transport.AuthMethod, error) {
 	switch {
 	case endpoint.Protocol == "ssh":
 		return c.ssh(endpoint, dir)
@@ -65,7 +65,7 @@ func (c Credentials) method(endpoint *transport.Endpoint, dir string) (transport
 	}
 }
 
-// ssh returns nil where the user's ssh agent provides the key.
+// ssh returns nil if the user's ssh agent provides the key.
 func (c Credentials) ssh(endpoint *transport.Endpoint, dir string) (transport.AuthMethod, error) {
 	switch {
 	case c.SSHKey == "" && os.Getenv("SSH_AUTH_SOCK") == "":
@@ -79,7 +79,7 @@ func (c Credentials) ssh(endpoint *transport.Endpoint, dir string) (transport.Au
 	if err != nil {
 		return nil, fmt.Errorf("reading ssh-privatekey of the Secret: %w", err)
 	}
-	file, err := os.CreateTemp(dir, "known-hosts-*") // the library reads files only
+	file, err := os.CreateTemp(dir, "known-hosts-*") // go-git only reads it from a file
 	if err != nil {
 		return nil, err
 	}
@@ -111,7 +111,7 @@ func (c Credentials) roundTripper() (http.RoundTripper, error) {
 	if !roots.AppendCertsFromPEM([]byte(c.CA)) {
 		return nil, errors.New("the CA bundle (ca.crt of the Secret) has no certificate in PEM format")
 	}
-	trusting := http.DefaultTransport.(*http.Transport).Clone()
-	trusting.TLSClientConfig = &tls.Config{RootCAs: roots}
-	return trusting, nil
+	withCA := http.DefaultTransport.(*http.Transport).Clone()
+	withCA.TLSClientConfig = &tls.Config{RootCAs: roots}
+	return withCA, nil
 }

@@ -54,7 +54,7 @@ func newRemote(t *testing.T, url, password string) *git.Remote {
 	return remote
 }
 
-// long is a text of which the server sends changes only.
+// long is large enough that the server sends it as a delta.
 var long = func() string {
 	var text strings.Builder
 	for line := range 1000 {
@@ -70,7 +70,7 @@ func publication(name, value string, number int) git.Publication {
 	}
 }
 
-func TestWhatIsPublishedIsRead(t *testing.T) {
+func TestPublishAndRead(t *testing.T) {
 	server, url := newServer(t)
 	remote := newRemote(t, url, "secret")
 	var commits []string
@@ -110,8 +110,8 @@ func TestWhatIsPublishedIsRead(t *testing.T) {
 	}
 }
 
-// A publication that was interrupted after the push is not done twice, and a number that another one has is not taken from it.
-func TestAPublicationIsDoneOnce(t *testing.T) {
+// A publication that was interrupted after the push is not repeated, and never takes another revision's tag.
+func TestPublishIsIdempotent(t *testing.T) {
 	_, url := newServer(t)
 	first, err := newRemote(t, url, "secret").Publish(t.Context(), publication("web", "1", 1))
 	if err != nil {
@@ -119,7 +119,7 @@ func TestAPublicationIsDoneOnce(t *testing.T) {
 	}
 	again, err := newRemote(t, url, "secret").Publish(t.Context(), publication("web", "1", 1))
 	if err != nil || again != first {
-		t.Errorf("the second time gives %s, want %s: %v", again, first, err)
+		t.Errorf("the second time returns %s, want %s: %v", again, first, err)
 	}
 	if _, err := newRemote(t, url, "secret").Publish(t.Context(), publication("web", "2", 1)); !errors.Is(err, git.ErrTagTaken) {
 		t.Errorf("another revision gets the number too: %v", err)
@@ -129,7 +129,7 @@ func TestAPublicationIsDoneOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	if references, err := remote.References(t.Context()); err != nil || references["refs/tags/apps/web/v1"] != first {
-		t.Errorf("another revision takes the tag away: %v %v", references, err)
+		t.Errorf("another revision deleted the tag: %v %v", references, err)
 	}
 	if err := remote.DeleteTag(t.Context(), "apps/web/v1", first); err != nil {
 		t.Fatal(err)
@@ -139,8 +139,7 @@ func TestAPublicationIsDoneOnce(t *testing.T) {
 	}
 }
 
-// Everybody who pushes at the same moment gets in.
-func TestManyPublishAtOnce(t *testing.T) {
+func TestConcurrentPublish(t *testing.T) {
 	server, url := newServer(t)
 	const publishers = 4
 	var group sync.WaitGroup
@@ -157,8 +156,8 @@ func TestManyPublishAtOnce(t *testing.T) {
 	}
 }
 
-// What somebody commits to a package without publishing it is not lost.
-func TestWhatIsNotPublishedIsNotReplaced(t *testing.T) {
+// Publishing does not overwrite a commit that no revision contains.
+func TestPublishPreservesUnpublishedChanges(t *testing.T) {
 	server, url := newServer(t)
 	remote := newRemote(t, url, "secret")
 	if _, err := remote.Publish(t.Context(), publication("web", "1", 1)); err != nil {
@@ -201,8 +200,8 @@ func mustCommit(t *testing.T, server *gitserver.Server, ref string) string {
 	return commit
 }
 
-// Somebody moves the branch back, so that what the copy has is no part of it any more.
-func TestAForcePushIsFollowed(t *testing.T) {
+// A force push rewinds the branch past commits that the clone has.
+func TestForcePush(t *testing.T) {
 	server, url := newServer(t)
 	remote := newRemote(t, url, "secret")
 	for i, value := range []string{"1", "2"} {
@@ -214,7 +213,7 @@ func TestAForcePushIsFollowed(t *testing.T) {
 		t.Fatal(err)
 	}
 	if found, err := remote.Read(t.Context(), "main", "apps/web"); err != nil || found.Files["a.yaml"] != "1" {
-		t.Errorf("it reads %v: %v", found, err)
+		t.Errorf("read %v: %v", found, err)
 	}
 	if _, err := remote.Publish(t.Context(), publication("web", "3", 3)); err != nil {
 		t.Fatal(err)
@@ -224,8 +223,8 @@ func TestAForcePushIsFollowed(t *testing.T) {
 	}
 }
 
-// A branch gives way to one in a folder by its name, and comes back.
-func TestABranchGivesWay(t *testing.T) {
+// The refs release and release/1.0 conflict as file and directory in the clone.
+func TestRefNameConflict(t *testing.T) {
 	server, url := newServer(t)
 	remote := newRemote(t, url, "secret")
 	if _, err := remote.Publish(t.Context(), publication("web", "1", 1)); err != nil {
@@ -243,8 +242,8 @@ func TestABranchGivesWay(t *testing.T) {
 	}
 }
 
-// A folder can have itself many times over, and take for ever to walk through.
-func TestFoldersWithoutEndAreRefused(t *testing.T) {
+// Nested trees that repeat a subtree take exponential time to walk.
+func TestTreeBombIsRejected(t *testing.T) {
 	server, url := newServer(t)
 	const bomb = `set -e
 folder=$(git mktree </dev/null)
@@ -262,8 +261,7 @@ git update-ref refs/heads/main $(git -c user.name=carol -c user.email=c commit-t
 	}
 }
 
-// A repository that was put aside for others is read again.
-func TestACopyThatIsGoneIsMadeAgain(t *testing.T) {
+func TestEvictedCloneIsRecreated(t *testing.T) {
 	server, url := newServer(t)
 	remotes, err := git.NewRemotes(t.TempDir(), true)
 	if err != nil {
@@ -293,13 +291,13 @@ func TestACopyThatIsGoneIsMadeAgain(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeReached(t *testing.T) {
+func TestConnectionErrors(t *testing.T) {
 	_, url := newServer(t)
 	if _, err := newRemote(t, url, "wrong").References(t.Context()); err == nil || !strings.Contains(err.Error(), "refuses the credentials") {
-		t.Errorf("a wrong password gives %v", err)
+		t.Errorf("a wrong password returns %v", err)
 	}
 	if _, err := newRemote(t, url+"x", "secret").References(t.Context()); err == nil || !strings.Contains(err.Error(), "there is no git repository") {
-		t.Errorf("a missing repository gives %v", err)
+		t.Errorf("a missing repository returns %v", err)
 	}
 	secure, err := git.NewRemotes(t.TempDir(), false)
 	if err != nil {
@@ -309,16 +307,16 @@ func TestWhatCannotBeReached(t *testing.T) {
 		url: "use https or ssh", "/etc": "use https or ssh", "file:///etc": "use https or ssh", "https://me:secret@example.com/a.git": "must not contain a password",
 	} {
 		if _, err := secure.Get(address, git.Credentials{}); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s gives %v, want %q", address, err, want)
+			t.Errorf("%s returns %v, want %q", address, err, want)
 		}
 	}
 	if _, err := secure.Get("git@example.com:a.git", git.Credentials{SSHKey: "key"}); err == nil || !strings.Contains(err.Error(), "known_hosts") {
-		t.Errorf("a key without known_hosts gives %v", err)
+		t.Errorf("a key without known_hosts returns %v", err)
 	}
 }
 
-// A server that takes connections and never answers holds nobody up for longer than they want to wait, also by ssh.
-func TestAServerThatDoesNotAnswer(t *testing.T) {
+// The caller's deadline applies to a server that accepts connections but never responds, over both HTTP and ssh.
+func TestUnresponsiveServer(t *testing.T) {
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -12,14 +12,14 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/object"
 )
 
-// ErrChanged says that somebody has changed the folder of a package without publishing it.
+// ErrChanged means that a package's folder has changes that were never published.
 var ErrChanged = errors.New("has changes that belong to no revision")
 
-// ErrNoBranch says that a repository has branches, but not the one to publish to.
+// ErrNoBranch means that a repository has branches, but not the one to publish to.
 var ErrNoBranch = errors.New("has no branch")
 
-// CheckBranch returns ErrNoBranch where publishing would start a history that is unrelated to that of the other branches. It takes the result of
-// References.
+// CheckBranch returns ErrNoBranch if publishing would create an orphan branch in a repository that has other branches.
+// It takes the result of References.
 func (r *Remote) CheckBranch(references map[string]string, branch string) error {
 	if references["refs/heads/"+branch] != "" {
 		return nil
@@ -47,17 +47,18 @@ func isRevisionOf(directory, tag string) bool {
 	return found && numbered.MatchString(rest)
 }
 
-// checkFolder returns ErrChanged where putting the folder next on top of head would overwrite something that no known revision has.
+// checkFolder returns ErrChanged if committing the tree next on top of head would overwrite content that no known
+// revision has.
 func (r *Remote) checkFolder(head *object.Commit, next plumbing.Hash, publication Publication, references map[string]string) error {
 	directory := publication.Directory
 	if err := r.checkPath(head, publication); err != nil {
 		return err
 	}
-	present, err := r.treeOf(head, directory)
-	if err != nil || present.IsZero() || present == next {
+	current, err := r.treeOf(head, directory)
+	if err != nil || current.IsZero() || current == next {
 		return err
 	}
-	if known, err := r.isKnown(present, publication, references); err != nil || known {
+	if known, err := r.isKnown(current, publication, references); err != nil || known {
 		return err
 	}
 	last, err := r.lastChange(head, directory, func(*object.Commit) bool { return false })
@@ -86,7 +87,7 @@ func (r *Remote) checkPath(head *object.Commit, publication Publication) error {
 		if walked = path.Join(walked, name); entry.Mode != filemode.Dir {
 			return fmt.Errorf("branch %s %w: %s is not a folder there: move it, or choose another name for the package", publication.Branch, ErrChanged, walked)
 		}
-		if tree, err = object.GetTree(r.copy.Storer, entry.Hash); err != nil {
+		if tree, err = object.GetTree(r.clone.Storer, entry.Hash); err != nil {
 			return err
 		}
 	}
@@ -104,7 +105,7 @@ func (r *Remote) isKnown(folder plumbing.Hash, publication Publication, referenc
 		}
 	}
 	for _, hash := range known {
-		commit, err := r.copy.CommitObject(plumbing.NewHash(hash))
+		commit, err := r.clone.CommitObject(plumbing.NewHash(hash))
 		if errors.Is(err, plumbing.ErrObjectNotFound) { // not fetched yet, or gone from the repository
 			continue
 		}
@@ -118,8 +119,8 @@ func (r *Remote) isKnown(folder plumbing.Hash, publication Publication, referenc
 	return false, nil
 }
 
-// lastChange returns the commit that gave a folder the contents that it has at head, or a later one for which stop is true. As in git log, a merge
-// leads to the parent that has the same folder.
+// lastChange returns the last commit that changed a folder, or a later one for which stop is true. As in git log, it
+// follows the merge parent that has the same folder.
 func (r *Remote) lastChange(head *object.Commit, directory string, stop func(*object.Commit) bool) (*object.Commit, error) {
 	folder, err := r.treeOf(head, directory)
 	if err != nil {
@@ -141,7 +142,7 @@ func (r *Remote) lastChange(head *object.Commit, directory string, stop func(*ob
 	return head, nil
 }
 
-// treeOf returns the hash of a folder, or zero where the commit does not have it.
+// treeOf returns the hash of a folder, or zero if the commit does not have it.
 func (r *Remote) treeOf(commit *object.Commit, directory string) (plumbing.Hash, error) {
 	tree, err := r.folderAt(commit, directory)
 	if err != nil || tree == nil {
@@ -150,7 +151,7 @@ func (r *Remote) treeOf(commit *object.Commit, directory string) (plumbing.Hash,
 	return tree.Hash, nil
 }
 
-// folderAt returns nil where there is no commit, or it does not have the folder.
+// folderAt returns the tree of a folder, or nil if commit is nil or lacks the folder.
 func (r *Remote) folderAt(commit *object.Commit, directory string) (*object.Tree, error) {
 	if commit == nil {
 		return nil, nil

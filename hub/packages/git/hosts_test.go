@@ -65,8 +65,9 @@ func remoteWith(t *testing.T, address string, secret map[string]string) (*git.Re
 	return must(git.NewRemotes(t.TempDir(), true))(t).Get(address, git.FromSecret(data))
 }
 
-// inFront is a host in front of git. Its filter sees the bodies of requests, and returns what git gets, or nil once it has answered itself.
-func inFront(t *testing.T, server *gitserver.Server, filter func(w http.ResponseWriter, service string, body []byte) []byte) *httptest.Server {
+// newProxy returns a reverse proxy for the git server. filter sees each POST body, and returns the body to forward, or
+// nil if it has responded itself.
+func newProxy(t *testing.T, server *gitserver.Server, filter func(w http.ResponseWriter, service string, body []byte) []byte) *httptest.Server {
 	t.Helper()
 	proxy := httputil.NewSingleHostReverseProxy(must(url.Parse(server.URL))(t))
 	host := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
@@ -83,7 +84,7 @@ func inFront(t *testing.T, server *gitserver.Server, filter func(w http.Response
 	return host
 }
 
-// publishAndRead publishes two revisions, and reads each into a copy that has the ones before.
+// publishAndRead publishes two revisions, and reads each into the same clone.
 func publishAndRead(t *testing.T, open func() *git.Remote) {
 	t.Helper()
 	writer, reader := open(), open()
@@ -98,7 +99,7 @@ func publishAndRead(t *testing.T, open func() *git.Remote) {
 
 func TestPrivateCA(t *testing.T) {
 	server, _ := newServer(t)
-	host := inFront(t, server, nil)
+	host := newProxy(t, server, nil)
 	host.StartTLS()
 	address := host.URL + "/" + repository + ".git"
 	ca := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: host.Certificate().Raw}))
@@ -125,7 +126,7 @@ func TestServerThatRequiresMultiACK(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			server, _ := newServer(t)
 			var clones atomic.Int32
-			host := inFront(t, server, func(w http.ResponseWriter, service string, body []byte) []byte {
+			host := newProxy(t, server, func(w http.ResponseWriter, service string, body []byte) []byte {
 				switch {
 				case service != "git-upload-pack":
 					return body
@@ -175,11 +176,11 @@ func TestServerWithoutAtomicPush(t *testing.T) {
 	setHook(t, server, "update", `[ $1 != refs/heads/main ]`)
 	_, err = newRemote(t, address, "secret").Publish(t.Context(), publication("web", "4", 4))
 	if tags := runGit(t, server, "tag", "--list", "apps/web/v4"); !git.IsRefused(err) || tags != "" {
-		t.Errorf("a refused branch gives %v, and leaves the tags %q", err, tags)
+		t.Errorf("a refused branch returns %v, and leaves the tags %q", err, tags)
 	}
 }
 
-func TestRefusalHasTheReasonOfTheServer(t *testing.T) {
+func TestRefusalIncludesServerMessage(t *testing.T) {
 	server, address := newServer(t)
 	setHook(t, server, "pre-receive", `echo >> pushes; printf '\033[31mmain is protected\033[0m:\nopen a pull request\n' >&2; printf "%04000d" 0; exit 1`)
 	_, err := newRemote(t, address, "secret").Publish(t.Context(), publication("web", "1", 1))
@@ -192,7 +193,7 @@ func TestRefusalHasTheReasonOfTheServer(t *testing.T) {
 	}
 
 	for want, status := range map[string]int{"the push is too large": http.StatusRequestEntityTooLarge, "does not report": http.StatusOK} {
-		host := inFront(t, server, func(w http.ResponseWriter, _ string, _ []byte) []byte {
+		host := newProxy(t, server, func(w http.ResponseWriter, _ string, _ []byte) []byte {
 			if status != http.StatusOK {
 				http.Error(w, want, status)
 			}
@@ -219,7 +220,7 @@ func TestDefaultBranchOtherThanMain(t *testing.T) {
 	wantError(t, err, "default branch is master")
 }
 
-func TestAddressThatCanNeverWork(t *testing.T) {
+func TestInvalidAddresses(t *testing.T) {
 	remotes := must(git.NewRemotes(t.TempDir(), true))(t)
 	for _, address := range []string{
 		"", "ftp://example.com/a.git", "htps://example.com/a.git", "https:///a.git", "https://example.com:99999/a.git", "https://example.com/a.git?ref=v1",
@@ -227,12 +228,12 @@ func TestAddressThatCanNeverWork(t *testing.T) {
 		"http://me:hunter2@example.com/a.git", "https://me:hunter2@example.com:port/a.git",
 	} {
 		if _, err := remotes.Get(address, git.Credentials{}); err == nil || strings.Contains(err.Error(), "hunter2") {
-			t.Errorf("%q gives %v", address, err)
+			t.Errorf("%q returns %v", address, err)
 		}
 	}
 	for _, address := range []string{"https://org@example.com/org/My%20Project/_git/a", "https://example.com", "https://[::1]:8443/a.git", "/srv/my packages.git"} {
 		if _, err := remotes.Get(address, git.Credentials{}); err != nil {
-			t.Errorf("%q gives %v", address, err)
+			t.Errorf("%q returns %v", address, err)
 		}
 	}
 }

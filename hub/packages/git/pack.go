@@ -17,17 +17,17 @@ import (
 )
 
 const (
-	// maxMemory bounds what all packs that are read at a time take, in bytes. The library needs perObject to know of an object, and perDelta to go from a delta
-	// to what it is a delta of.
+	// maxMemory bounds the memory for all packs that are indexed concurrently, in bytes. go-git needs perObject for
+	// each object, and perDelta for each level of a delta chain.
 	maxMemory = 1 << 30
 	perObject = 400
 	perDelta  = 16 << 10
-	// maxFolder bounds commits and folders, in bytes, which are in memory as a whole whenever they are read.
-	maxFolder = 16 << 20
+	// maxTreeSize bounds commit and tree objects, in bytes, since they are always loaded whole.
+	maxTreeSize = 16 << 20
 )
 
-// storage is the library's, but for the packs that servers send: it would read them in a goroutine of its own, where a panic ends the hub, and take all the
-// memory that a pack asks for.
+// storage overrides how go-git stores received packs. go-git would parse them in its own goroutine, where a panic
+// crashes the hub, and without a memory limit.
 type storage struct {
 	*filesystem.Storage
 	remote *Remote
@@ -42,32 +42,32 @@ func (s *storage) PackfileWriter() (io.WriteCloser, error) {
 	return &pack{file: file, storage: s}, nil
 }
 
-// pack is one that a server sends.
+// pack is a packfile being received.
 type pack struct {
 	file    *os.File
 	storage *storage
 }
 
-func (p *pack) Write(part []byte) (int, error) {
-	p.storage.remote.received(len(part))
-	return p.file.Write(part)
+func (p *pack) Write(buf []byte) (int, error) {
+	p.storage.remote.extendDeadline(len(buf))
+	return p.file.Write(buf)
 }
 
-// Read ends with the fetch: a small pack can take any time.
-func (p *pack) Read(part []byte) (int, error) {
-	if err := p.storage.remote.fetching.Err(); err != nil {
+// Read fails once the fetch is cancelled, because even a small pack can take arbitrarily long to parse.
+func (p *pack) Read(buf []byte) (int, error) {
+	if err := p.storage.remote.fetchCtx.Err(); err != nil {
 		return 0, err
 	}
-	return p.file.Read(part)
+	return p.file.Read(buf)
 }
 
 func (p *pack) Seek(offset int64, whence int) (int64, error) { return p.file.Seek(offset, whence) }
 
-// Close adds the pack to the copy, once all of it is there.
+// Close indexes the complete pack and adds it to the clone.
 func (p *pack) Close() error {
 	defer func() {
 		_ = p.file.Close()
-		_ = os.Remove(p.file.Name()) // where it has this name still, it was refused
+		_ = os.Remove(p.file.Name()) // the temporary file only remains if the pack was rejected
 	}()
 	return p.add()
 }
@@ -77,10 +77,10 @@ func (p *pack) add() error {
 	if err != nil {
 		return err
 	}
-	if err := p.storage.remote.all.memory.Acquire(p.storage.remote.fetching, memory); err != nil {
+	if err := p.storage.remote.pool.memory.Acquire(p.storage.remote.fetchCtx, memory); err != nil {
 		return err
 	}
-	defer p.storage.remote.all.memory.Release(memory)
+	defer p.storage.remote.pool.memory.Release(memory)
 	if _, err := p.Seek(0, io.SeekStart); err != nil {
 		return err
 	}
@@ -113,52 +113,53 @@ func (p *pack) add() error {
 	return nil
 }
 
-// measure returns how much memory it takes to read the pack, and refuses one that is not what it says. An object takes as much as all that it is a delta of.
+// measure estimates the memory needed to parse the pack, and rejects objects whose declared size is wrong. An object's
+// cost includes its whole delta chain.
 func (p *pack) measure() (int64, error) {
 	if _, err := p.Seek(0, io.SeekStart); err != nil {
 		return 0, err
 	}
-	type known struct {
+	type objectCost struct {
 		memory int64
-		isFile bool
+		isBlob bool
 	}
-	scanner, objects := packfile.NewScanner(p), map[int64]known{}
+	scanner, objects := packfile.NewScanner(p), map[int64]objectCost{}
 	_, count, err := scanner.Header()
 	if err != nil {
 		return 0, err
 	}
-	all, largest, deltas, isNamed := int64(count)*perObject, int64(0), int64(0), false
+	overhead, largest, deltas, hasRefDeltas := int64(count)*perObject, int64(0), int64(0), false
 	for range count {
-		if all+largest > maxMemory {
+		if overhead+largest > maxMemory {
 			return 0, ErrTooLarge
 		}
-		header, size, err := next(scanner)
+		header, size, err := scanObject(scanner)
 		if err != nil {
 			return 0, err
 		}
-		object := known{size, header.Type == plumbing.BlobObject}
+		object := objectCost{size, header.Type == plumbing.BlobObject}
 		if header.Type.IsDelta() {
-			base, own := objects[header.OffsetReference], header.Length+size+perDelta
-			object = known{own + base.memory, base.isFile}
-			deltas += own
-			isNamed = isNamed || header.Type == plumbing.REFDeltaObject
+			base, cost := objects[header.OffsetReference], header.Length+size+perDelta
+			object = objectCost{cost + base.memory, base.isBlob}
+			deltas += cost
+			hasRefDeltas = hasRefDeltas || header.Type == plumbing.REFDeltaObject
 		}
-		if size > maxFolder && !object.isFile {
+		if size > maxTreeSize && !object.isBlob {
 			return 0, ErrTooLarge
 		}
 		objects[header.Offset], largest = object, max(largest, object.memory)
 	}
-	if isNamed { // by a server that cannot say where the others are: any can be a delta of any
+	if hasRefDeltas { // the bases of ref deltas are unknown here, so assume the longest possible chain
 		largest += deltas
 	}
-	if all+largest > maxMemory {
+	if overhead+largest > maxMemory {
 		return 0, ErrTooLarge
 	}
-	return all + largest, nil
+	return overhead + largest, nil
 }
 
-// next reads an object, and returns how long it is once it is no delta any more.
-func next(scanner *packfile.Scanner) (header *packfile.ObjectHeader, size int64, err error) {
+// scanObject reads the next object, and returns its size after delta resolution.
+func scanObject(scanner *packfile.Scanner) (header *packfile.ObjectHeader, size int64, err error) {
 	if header, err = scanner.NextObjectHeader(); err != nil {
 		return nil, 0, err
 	}
@@ -172,19 +173,20 @@ func next(scanner *packfile.Scanner) (header *packfile.ObjectHeader, size int64,
 	defer func() { err = errors.Join(err, content.Close()) }()
 	limited := &io.LimitedReader{R: content, N: header.Length + 1}
 	if size = header.Length; header.Type.IsDelta() {
-		if size, err = sizeOfResult(bufio.NewReaderSize(limited, 64)); err != nil {
+		if size, err = deltaResultSize(bufio.NewReaderSize(limited, 64)); err != nil {
 			return nil, 0, fmt.Errorf("a delta is not valid: %w", err)
 		}
 	}
 	if _, err = io.Copy(io.Discard, limited); err == nil && limited.N != 1 {
-		err = errors.New("an object is not as long as the pack says")
+		err = errors.New("an object is not of the declared size")
 	}
 	return header, size, err
 }
 
-// sizeOfResult reads a delta, and returns how long the object is that it makes. The library would not notice if that were more than the delta says.
-func sizeOfResult(delta *bufio.Reader) (int64, error) {
-	if _, err := binary.ReadUvarint(delta); err != nil { // the size of what it is a delta of
+// deltaResultSize validates a delta and returns the size of its result. go-git does not check that against the declared
+// size.
+func deltaResultSize(delta *bufio.Reader) (int64, error) {
+	if _, err := binary.ReadUvarint(delta); err != nil { // base object size
 		return 0, err
 	}
 	size, err := binary.ReadUvarint(delta)
@@ -194,29 +196,29 @@ func sizeOfResult(delta *bufio.Reader) (int64, error) {
 	if size > maxMemory {
 		return 0, ErrTooLarge
 	}
-	for made := uint64(0); made != size; {
+	for produced := uint64(0); produced != size; {
 		command, err := delta.ReadByte()
 		if err != nil {
 			return 0, err
 		}
 		length := uint64(command)
-		if command < 0x80 { // as many bytes of its own
+		if command < 0x80 { // insert instruction: literal bytes follow
 			_, err = delta.Discard(int(command))
-		} else { // as many as up to three bytes say, from where up to four bytes say
-			length, err = lengthOfCopy(delta, command)
+		} else { // copy instruction: up to four offset bytes and three size bytes follow
+			length, err = copyLength(delta, command)
 		}
-		if made += length; err != nil || length == 0 || made > size {
-			return 0, errors.Join(err, errors.New("it makes something else than it says"))
+		if produced += length; err != nil || length == 0 || produced > size {
+			return 0, errors.Join(err, errors.New("its result does not match the declared size"))
 		}
 	}
 	_, err = delta.ReadByte()
 	if !errors.Is(err, io.EOF) {
-		return 0, errors.Join(err, errors.New("it goes on after its end"))
+		return 0, errors.Join(err, errors.New("it has trailing data"))
 	}
 	return int64(size), nil
 }
 
-func lengthOfCopy(delta *bufio.Reader, command byte) (uint64, error) {
+func copyLength(delta *bufio.Reader, command byte) (uint64, error) {
 	if _, err := delta.Discard(bits.OnesCount8(command & 0x0f)); err != nil {
 		return 0, err
 	}

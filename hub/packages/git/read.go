@@ -16,18 +16,18 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 )
 
-// maxEntries bounds the files and folders of a package: a folder can have the same one many times over, and so on without end.
+// maxEntries bounds the files and folders of a package, because trees that repeat a subtree can expand exponentially.
 const maxEntries = 10 * content.MaxFiles
 
-// ErrNotFound says that the repository has no such branch, tag, commit or folder.
+// ErrNotFound means that the repository has no such branch, tag, commit or folder.
 var ErrNotFound = errors.New("not found")
 
-// ContentError says what is wrong with a folder of a commit, which never changes.
+// ContentError is a problem with the content of a commit. Commits are immutable, so it is permanent.
 type ContentError struct{ Err error }
 
 func (e ContentError) Error() string { return e.Err.Error() }
 
-// Unwrap returns the error itself.
+// Unwrap returns the underlying error.
 func (e ContentError) Unwrap() error { return e.Err }
 
 // Found is a package in a repository.
@@ -39,7 +39,8 @@ type Found struct {
 	message string
 }
 
-// Order is that of the Publication which has made a tag and its commit. It is empty where somebody else has tagged the commit.
+// Order returns the Order of the Publication that created the tag and its commit, or "" if the tag was added
+// separately.
 func (f *Found) Order(tag string) string {
 	trailers, isPublication := strings.CutPrefix(f.message, subject(tag))
 	if !isPublication {
@@ -50,11 +51,12 @@ func (f *Found) Order(tag string) string {
 	return order
 }
 
-// IsCommit reports whether a reference names a commit. Branches and tags can move to another one.
+// IsCommit reports whether a reference is a commit hash rather than a branch or tag.
 func IsCommit(ref string) bool { return plumbing.IsHash(ref) }
 
-// Read returns the files in a folder, at a branch, tag or commit. Like kpt, it looks first for a tag of the folder itself, such as
-// databases/postgres/v1 for v1. What the copy does not have is fetched. With a ContentError comes the commit.
+// Read fetches the repository and returns the files in a folder at a branch, tag or commit. Like kpt, it first tries a
+// tag prefixed with the folder, such as databases/postgres/v1 for v1. On a ContentError, the result still identifies
+// the commit.
 func (r *Remote) Read(ctx context.Context, ref, directory string) (*Found, error) {
 	return call(ctx, r, func(ctx context.Context) (*Found, error) { return r.read(ctx, ref, strings.Trim(directory, "/")) })
 }
@@ -79,17 +81,17 @@ func (r *Remote) readCommit(commit *object.Commit, directory string) (*Found, er
 	return &Found{Files: files, Commit: commit.Hash.String(), Time: commit.Committer.When, message: commit.Message}, err
 }
 
-// ReadTag returns the files in a folder at a tag. It asks the server only if the copy does not have the tag.
+// ReadTag returns the files in a folder at a tag. It fetches only if the clone lacks the tag.
 func (r *Remote) ReadTag(ctx context.Context, tag, directory string) (*Found, error) {
 	return call(ctx, r, func(ctx context.Context) (*Found, error) {
-		if found, err := r.readCopy(tag, directory); err == nil {
+		if found, err := r.readLocal(tag, directory); err == nil {
 			return found, nil
 		}
 		return r.read(ctx, "refs/tags/"+tag, directory)
 	})
 }
 
-func (r *Remote) readCopy(tag, directory string) (*Found, error) {
+func (r *Remote) readLocal(tag, directory string) (*Found, error) {
 	if err := r.open(); err != nil {
 		return nil, err
 	}
@@ -110,8 +112,8 @@ func (r *Remote) find(ctx context.Context, ref, directory string) (*object.Commi
 			return commit, nil
 		}
 	}
-	if hash, err := r.copy.ResolveRevision(plumbing.Revision(ref)); err == nil && plumbing.IsHash(ref) {
-		return r.copy.CommitObject(*hash)
+	if hash, err := r.clone.ResolveRevision(plumbing.Revision(ref)); err == nil && plumbing.IsHash(ref) {
+		return r.clone.CommitObject(*hash)
 	}
 	hint := ""
 	if ref == "main" { // the default, which may be the wrong guess
@@ -122,17 +124,17 @@ func (r *Remote) find(ctx context.Context, ref, directory string) (*object.Commi
 	return nil, fmt.Errorf("%s has no branch, tag or commit %s%s: %w", r.url, ref, hint, ErrNotFound)
 }
 
-// commitOf returns the commit that a reference leads to, through an annotated tag where it is one.
+// commitOf resolves a reference to a commit, peeling an annotated tag.
 func (r *Remote) commitOf(name string) (*object.Commit, error) {
-	reference, err := r.copy.Reference(plumbing.ReferenceName(name), true)
+	reference, err := r.clone.Reference(plumbing.ReferenceName(name), true)
 	if err != nil {
 		return nil, err
 	}
-	tag, err := r.copy.TagObject(reference.Hash())
+	tag, err := r.clone.TagObject(reference.Hash())
 	if err == nil {
 		return tag.Commit()
 	}
-	return r.copy.CommitObject(reference.Hash())
+	return r.clone.CommitObject(reference.Hash())
 }
 
 func (r *Remote) files(commit *object.Commit, directory string) (content.Files, error) {
@@ -165,7 +167,7 @@ func (r *Remote) files(commit *object.Commit, directory string) (content.Files, 
 			return nil, err
 		}
 		if entries == maxEntries {
-			return nil, ContentError{fmt.Errorf("it has more than %d files and folders, which no package has", maxEntries)}
+			return nil, ContentError{fmt.Errorf("it has more than %d files and folders, which is the limit for a package", maxEntries)}
 		}
 		switch entry.Mode {
 		case filemode.Dir:
@@ -173,9 +175,9 @@ func (r *Remote) files(commit *object.Commit, directory string) (content.Files, 
 		case filemode.Executable:
 			executables = append(executables, name)
 		case filemode.Symlink, filemode.Submodule:
-			return nil, ContentError{fmt.Errorf("%s is a link or a submodule, and packages have none", name)}
+			return nil, ContentError{fmt.Errorf("%s is a link or a submodule, which packages cannot contain", name)}
 		}
-		blob, err := r.copy.BlobObject(entry.Hash)
+		blob, err := r.clone.BlobObject(entry.Hash)
 		if err != nil {
 			return nil, err
 		}
@@ -183,31 +185,32 @@ func (r *Remote) files(commit *object.Commit, directory string) (content.Files, 
 		if content.CheckSize(count, size) != nil { // only count the rest, to report the full size
 			continue
 		}
-		if files[name], err = text(blob); err != nil {
+		if files[name], err = readBlob(blob); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 	}
 }
 
-// folderIn returns a folder of a tree, or nil where it has none. The library's own function says that also of one that cannot be read.
+// folderIn returns a subtree, or nil if it does not exist. Unlike go-git's lookup, it does not report an unreadable
+// tree as missing.
 func (r *Remote) folderIn(tree *object.Tree, directory string) (*object.Tree, error) {
 	for name := range strings.SplitSeq(directory, "/") {
-		entry, err := tree.FindEntry(name) // which reads nothing for a single name
+		entry, err := tree.FindEntry(name) // no I/O for a single path element
 		if err != nil || entry.Mode != filemode.Dir {
 			return nil, nil
 		}
-		if tree, err = object.GetTree(r.copy.Storer, entry.Hash); err != nil {
+		if tree, err = object.GetTree(r.clone.Storer, entry.Hash); err != nil {
 			return nil, err
 		}
 	}
 	return tree, nil
 }
 
-func text(blob *object.Blob) (string, error) {
+func readBlob(blob *object.Blob) (string, error) {
 	reader, err := blob.Reader()
 	if err != nil {
 		return "", err
 	}
-	read, err := io.ReadAll(reader)
-	return string(read), errors.Join(err, reader.Close())
+	data, err := io.ReadAll(reader)
+	return string(data), errors.Join(err, reader.Close())
 }

@@ -29,33 +29,33 @@ import (
 const (
 	// maxRemotes is how many repositories are kept on disk.
 	maxRemotes = 200
-	// largeFor is how long a repository is not fetched again that was too large.
-	largeFor = time.Hour
+	// tooLargeBackoff is how long an oversized repository is not fetched again.
+	tooLargeBackoff = time.Hour
 	// objectCache and largeObject bound the memory that a repository takes: go-git would keep 96 MiB of objects for each.
 	objectCache = 8 * cache.MiByte
 	largeObject = 512 << 10
 )
 
-// ErrCredentials says that a server wants other credentials.
+// ErrCredentials means that the server rejected the credentials.
 var ErrCredentials = errors.New("refuses the credentials")
 
-// Remotes keeps the copies of repositories. It is safe for concurrent use.
+// Remotes manages local clones of repositories. It is safe for concurrent use.
 type Remotes struct {
 	dir string
 	// insecure allows http and local paths, for tests and demonstrations.
 	insecure bool
-	// maxCopies, maxCopy and maxAnswer are the constants, except in tests.
-	maxCopies, maxCopy, maxAnswer int64
+	// These limits equal the constants of the same names, except in tests.
+	maxTotalSize, maxCloneSize, maxResponse int64
 
-	memory *semaphore.Weighted // for packs that are read
+	memory *semaphore.Weighted // budget for indexing packs
 
 	mutex   sync.Mutex
 	opened  *lru.Cache
-	servers *lru.Cache // the line of each, by host and port
-	calls   *line
+	servers *lru.Cache // limiters by host and port
+	calls   *limiter
 }
 
-// NewRemotes keeps copies in a folder, which it empties first, or in a temporary one if dir is empty.
+// NewRemotes stores clones in dir, which it empties first, or in a temporary directory if dir is "".
 func NewRemotes(dir string, insecure bool) (*Remotes, error) {
 	var err error
 	if dir == "" {
@@ -64,22 +64,22 @@ func NewRemotes(dir string, insecure bool) (*Remotes, error) {
 		err = os.MkdirAll(dir, 0o700)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("making the folder for git repositories: %w", err)
+		return nil, fmt.Errorf("creating the directory for git repositories: %w", err)
 	}
 	return &Remotes{
-		dir: dir, insecure: insecure, maxCopies: maxCopies, maxCopy: maxCopy, maxAnswer: maxAnswer, servers: lru.New(maxRemotes), calls: newLine(maxCalls),
+		dir: dir, insecure: insecure, maxTotalSize: maxTotalSize, maxCloneSize: maxCloneSize, maxResponse: maxResponse, servers: lru.New(maxRemotes), calls: newLimiter(maxCalls),
 		memory: semaphore.NewWeighted(maxMemory),
-		opened: lru.NewWithEvictionFunc(maxRemotes, func(_ lru.Key, value any) { value.(*Remote).putAside() }),
+		opened: lru.NewWithEvictionFunc(maxRemotes, func(_ lru.Key, value any) { value.(*Remote).evict() }),
 	}, nil
 }
 
-// Get returns a repository as its credentials see it. What one user has read is not there for others.
+// Get returns the Remote for a URL and credentials. Clones are never shared between different credentials.
 func (r *Remotes) Get(url string, credentials Credentials) (*Remote, error) {
 	endpoint, err := r.endpoint(url)
 	if err != nil {
 		return nil, err
 	}
-	auth, err := credentials.method(endpoint, r.dir)
+	auth, err := credentials.authMethod(endpoint, r.dir)
 	if err != nil {
 		return nil, err
 	}
@@ -100,52 +100,52 @@ func (r *Remotes) Get(url string, credentials Credentials) (*Remote, error) {
 	address := fmt.Sprintf("%s:%d", endpoint.Host, endpoint.Port)
 	server, ok := r.servers.Get(address)
 	if !ok {
-		server = newLine(maxPerServer)
+		server = newLimiter(maxPerServer)
 		r.servers.Add(address, server)
 	}
-	made := &Remote{url: url, auth: auth, http: roundTripper, all: r, server: server.(*line), own: newLine(1)}
-	r.opened.Add(key, made)
-	return made, nil
+	remote := &Remote{url: url, auth: auth, http: roundTripper, pool: r, server: server.(*limiter), lock: newLimiter(1)}
+	r.opened.Add(key, remote)
+	return remote, nil
 }
 
-// Remote is one repository, with a copy of what was read of it. Its methods run one at a time.
+// Remote is one repository and its local clone. Its calls are serialized.
 type Remote struct {
 	url  string
 	auth transport.AuthMethod
 	http http.RoundTripper
-	all  *Remotes
-	// defaultBranch is the one that the server named when it last listed its references.
+	pool *Remotes
+	// defaultBranch is the server's default branch as of the last listing.
 	defaultBranch atomic.Pointer[string]
-	// listing is the last one of ListSince.
+	// listing is the last result of ListSince.
 	listing atomic.Pointer[Listing]
-	// own is the line of the repository, and server that of all on its server.
-	own, server *line
-	// silent is when the server has last not answered in time.
-	silent atomic.Pointer[time.Time]
-	// ends is when the present call does, by its timer.
-	ends  time.Time
-	timer *time.Timer
-	// aside means that the copy goes as soon as nobody uses it.
-	aside atomic.Bool
+	// lock serializes calls to this repository, and server limits calls to its host.
+	lock, server *limiter
+	// timedOutAt is the time of the last timeout.
+	timedOutAt atomic.Pointer[time.Time]
+	// deadline is when timer cancels the current call.
+	deadline time.Time
+	timer    *time.Timer
+	// evicted means that the clone is deleted as soon as it is unused.
+	evicted atomic.Bool
 
-	// dir is the folder of this copy, while there is one.
-	dir  string
-	copy *gogit.Repository
-	// whole means that all was fetched once, and large is when the repository was too large for that.
-	whole bool
-	large time.Time
-	// fetching ends with the fetch that is under way.
-	fetching context.Context
+	// dir is the clone's directory, or "" if there is no clone.
+	dir   string
+	clone *gogit.Repository
+	// fetched is set after the first complete fetch. tooLargeAt is when a fetch last exceeded the size limits.
+	fetched    bool
+	tooLargeAt time.Time
+	// fetchCtx is the context of the fetch in progress.
+	fetchCtx context.Context
 }
 
-// open makes the copy at its first use.
+// open initializes the clone on first use.
 func (r *Remote) open() error {
-	if r.copy != nil {
+	if r.clone != nil {
 		return nil
 	}
-	dir, err := os.MkdirTemp(r.all.dir, "copy-") // an earlier copy can still be in use
+	dir, err := os.MkdirTemp(r.pool.dir, "copy-") // an evicted clone may still be in use
 	if err != nil {
-		return fmt.Errorf("making a copy of %s: %w", r.url, err)
+		return fmt.Errorf("initializing a clone of %s: %w", r.url, err)
 	}
 	r.dir = dir
 	files := filesystem.NewStorageWithOptions(osfs.New(r.dir), cache.NewObjectLRU(objectCache), filesystem.Options{LargeObjectThreshold: largeObject})
@@ -154,24 +154,24 @@ func (r *Remote) open() error {
 		_, err = opened.CreateRemote(&config.RemoteConfig{Name: gogit.DefaultRemoteName, URLs: []string{r.url}})
 	}
 	if err != nil {
-		return fmt.Errorf("making a copy of %s: %w", r.url, err)
+		return fmt.Errorf("initializing a clone of %s: %w", r.url, err)
 	}
-	r.copy = opened
+	r.clone = opened
 	return nil
 }
 
-// drop deletes the copy.
+// drop deletes the clone.
 func (r *Remote) drop() {
 	_ = os.RemoveAll(r.dir)
-	r.dir, r.copy, r.whole = "", nil, false
+	r.dir, r.clone, r.fetched = "", nil, false
 }
 
-// CommitOf returns the commit that a branch or tag leads to.
+// CommitOf returns the commit that a branch or tag points to.
 func CommitOf(references map[string]string, name string) string {
 	return cmp.Or(references[name+peeled], references[name])
 }
 
-// peeled ends the name under which a server lists the commit of an annotated tag.
+// peeled is the suffix under which a server lists the commit of an annotated tag.
 const peeled = "^{}"
 
 // References returns the branches and tags that the server has, by their full names. See CommitOf for the commits of tags.
@@ -183,11 +183,11 @@ func (r *Remote) references(ctx context.Context) (map[string]string, error) {
 	if err := r.open(); err != nil {
 		return nil, err
 	}
-	remote, err := r.copy.Remote(gogit.DefaultRemoteName)
+	remote, err := r.clone.Remote(gogit.DefaultRemoteName)
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, answer)
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	listed, err := remote.ListContext(ctx, &gogit.ListOptions{Auth: r.auth, PeelingOption: gogit.AppendPeeled})
 	if ctx.Err() != nil {
@@ -208,22 +208,22 @@ func (r *Remote) references(ctx context.Context) (map[string]string, error) {
 	return references, nil
 }
 
-// Fetch brings the copy up to date.
+// Fetch updates the local clone.
 func (r *Remote) Fetch(ctx context.Context) error {
 	_, err := call(ctx, r, func(ctx context.Context) (any, error) { return nil, r.fetch(ctx) })
 	return err
 }
 
 func (r *Remote) fetch(ctx context.Context) error {
-	if time.Since(r.large) < largeFor {
+	if time.Since(r.tooLargeAt) < tooLargeBackoff {
 		return fmt.Errorf("git repository %s %w", r.url, ErrTooLarge)
 	}
 	if err := r.open(); err != nil {
 		return err
 	}
 	limited, stop := r.limitSize(ctx, r.dir)
-	r.fetching = limited
-	err := r.copy.FetchContext(limited, &gogit.FetchOptions{
+	r.fetchCtx = limited
+	err := r.clone.FetchContext(limited, &gogit.FetchOptions{
 		Auth: r.auth, Tags: gogit.NoTags, Force: true,
 		RefSpecs: []config.RefSpec{"+refs/heads/*:refs/heads/*", "+refs/tags/*:refs/tags/*"},
 	})
@@ -232,19 +232,19 @@ func (r *Remote) fetch(ctx context.Context) error {
 		err = nil
 	}
 	switch isLarge := errors.Is(context.Cause(limited), ErrTooLarge) || errors.Is(err, ErrTooLarge); {
-	case r.whole && (isLarge || errors.As(err, new(*fs.PathError))): // with what has come over time, such as a branch in the way of another one
+	case r.fetched && (isLarge || errors.As(err, new(*fs.PathError))): // a fresh clone drops accumulated objects and conflicting stale refs
 		r.drop()
 		return r.fetch(ctx)
 	case isLarge:
-		r.large = time.Now()
+		r.tooLargeAt = time.Now()
 		r.drop()
 		return fmt.Errorf("git repository %s %w", r.url, ErrTooLarge)
-	case errors.Is(context.Cause(limited), errCrowded):
+	case errors.Is(context.Cause(limited), errNoSpace):
 		r.drop()
-		return fmt.Errorf("git repository %s %w", r.url, errCrowded)
+		return fmt.Errorf("git repository %s %w", r.url, errNoSpace)
 	case err == nil:
-		r.whole = true
-	case r.whole && ctx.Err() == nil: // some servers, such as Azure DevOps, serve a clone where the library cannot negotiate what is new
+		r.fetched = true
+	case r.fetched && ctx.Err() == nil: // some servers, such as Azure DevOps, serve a fresh clone even if go-git's incremental negotiation fails
 		if _, unreachable := r.references(ctx); unreachable == nil {
 			r.drop()
 			return r.fetch(ctx)
@@ -253,7 +253,7 @@ func (r *Remote) fetch(ctx context.Context) error {
 	return r.explain(err)
 }
 
-// explain says what to do about the errors that people meet.
+// explain adds advice to common errors.
 func (r *Remote) explain(err error) error {
 	switch {
 	case err == nil:

@@ -43,19 +43,19 @@ type Selection struct {
 	References func(name, data string) []string
 }
 
-// Snapshot reads part of a commit, and fetches only if the copy does not have the commit. The error is a ContentError if the commit
+// Snapshot reads part of a commit, and fetches only if the clone does not have the commit. The error is a ContentError if the commit
 // itself is at fault, for example with a link that leaves the repository.
 func (r *Remote) Snapshot(ctx context.Context, id string, selection Selection) (*Snapshot, error) {
 	return call(ctx, r, func(ctx context.Context) (*Snapshot, error) {
 		if err := r.open(); err != nil {
 			return nil, err
 		}
-		commit, err := r.copy.CommitObject(plumbing.NewHash(id))
+		commit, err := r.clone.CommitObject(plumbing.NewHash(id))
 		if err != nil {
 			if err := r.fetch(ctx); err != nil {
 				return nil, err
 			}
-			if commit, err = r.copy.CommitObject(plumbing.NewHash(id)); err != nil {
+			if commit, err = r.clone.CommitObject(plumbing.NewHash(id)); err != nil {
 				return nil, fmt.Errorf("reading commit %s of %s: %w", id, r.url, err)
 			}
 		}
@@ -63,7 +63,7 @@ func (r *Remote) Snapshot(ctx context.Context, id string, selection Selection) (
 		if err != nil {
 			return nil, fmt.Errorf("reading commit %s of %s: %w", id, r.url, err)
 		}
-		files, err := ReadTree(ctx, r.copy.Storer, root.Hash, selection)
+		files, err := ReadTree(ctx, r.clone.Storer, root.Hash, selection)
 		if err != nil {
 			return nil, err
 		}
@@ -72,7 +72,7 @@ func (r *Remote) Snapshot(ctx context.Context, id string, selection Selection) (
 	})
 }
 
-// Objects are those of a repository.
+// Objects is the object store of a repository.
 type Objects interface {
 	EncodedObject(plumbing.ObjectType, plumbing.Hash) (plumbing.EncodedObject, error)
 	EncodedObjectSize(plumbing.Hash) (int64, error)
@@ -87,7 +87,7 @@ func ReadTree(ctx context.Context, objects Objects, root plumbing.Hash, selectio
 	return reader.files, nil
 }
 
-// TempDir creates a directory on the volume of the copies. The caller removes it.
+// TempDir creates a directory on the volume of the clones. The caller removes it.
 func (r *Remotes) TempDir() (string, error) { return os.MkdirTemp(r.dir, "checkout-") }
 
 // treeReader collects the files of a Snapshot.
@@ -99,7 +99,7 @@ type treeReader struct {
 	files   content.Files
 	seen    map[string]bool
 	pending []string
-	// steps and size are what has been spent of maxEntries and maxSnapshot.
+	// steps and size count against maxEntries and maxSnapshot.
 	steps int
 	size  int64
 }
@@ -199,7 +199,7 @@ func submoduleError(name string) error {
 	return ContentError{fmt.Errorf("%q is or is in a submodule, and those are not fetched: copy the files, or follow that repository", name)}
 }
 
-// add takes a file, or a directory with everything in it.
+// add adds a file, or a directory recursively.
 func (t *treeReader) add(ctx context.Context, name string, entry object.TreeEntry) (err error) {
 	if err := errors.Join(ctx.Err(), t.step()); err != nil || t.seen[name] {
 		return err
@@ -272,5 +272,5 @@ func (t *treeReader) blob(entry object.TreeEntry, name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return text(blob)
+	return readBlob(blob)
 }

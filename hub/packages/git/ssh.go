@@ -20,7 +20,7 @@ import (
 	"golang.org/x/net/proxy"
 )
 
-// sshTransport replaces the library's, which reads responses of any size, ignores the context while it connects, and keeps one line of the server's
+// sshTransport replaces go-git's, which reads responses of any size, ignores the context while it connects, and keeps one line of the server's
 // error output.
 type sshTransport struct{}
 
@@ -34,7 +34,8 @@ func (sshTransport) NewReceivePackSession(endpoint *transport.Endpoint, auth tra
 	return &sshSession{service: transport.ReceivePackServiceName, endpoint: endpoint, auth: auth}, nil
 }
 
-// sshSession runs one git service on the server. It connects when it is asked for the references, and ends with the context of that call.
+// sshSession runs one git service on the server. It connects when the references are requested, and disconnects when
+// that call's context is done.
 type sshSession struct {
 	service  string
 	endpoint *transport.Endpoint
@@ -110,9 +111,9 @@ func (s *sshSession) connect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.stdout, s.command.Stderr = &limitedReader{ReadCloser: io.NopCloser(stdout), limit: maxAnswer}, &s.stderr
-	if remote := called(ctx); remote != nil {
-		s.stdout.limit = remote.all.maxAnswer
+	s.stdout, s.command.Stderr = &limitedReader{ReadCloser: io.NopCloser(stdout), limit: maxResponse}, &s.stderr
+	if remote := remoteFromContext(ctx); remote != nil {
+		s.stdout.limit = remote.pool.maxResponse
 	}
 	quoted := strings.NewReplacer("'", `'\''`, "!", `'\!'`).Replace(s.endpoint.Path) // as git does, so that git-shell accepts it
 	return s.command.Start(s.service + " '" + quoted + "'")
@@ -131,7 +132,7 @@ func (s *sshSession) AdvertisedReferencesContext(ctx context.Context) (*packp.Ad
 	advertised := packp.NewAdvRefs()
 	switch err := advertised.Decode(s.stdout); {
 	case errors.Is(err, packp.ErrEmptyInput):
-		return nil, s.ended()
+		return nil, s.earlyExitError()
 	case err != nil && !errors.Is(err, packp.ErrEmptyAdvRefs):
 		return nil, s.stderr.addTo(err)
 	}
@@ -143,9 +144,10 @@ func (s *sshSession) AdvertisedReferencesContext(ctx context.Context) (*packp.Ad
 	return advertised, nil
 }
 
-// ended explains why the service has ended before it listed anything. Hosts do that for a missing repository, and for a read-only key.
-func (s *sshSession) ended() error {
-	exit := s.command.Wait() // which completes stderr
+// earlyExitError explains why the service exited before it listed any references. Hosts do that for a missing
+// repository or a read-only key.
+func (s *sshSession) earlyExitError() error {
+	exit := s.command.Wait() // also drains stderr
 	err := s.stderr.addTo(fmt.Errorf("%s ended early (%w)", s.service, cmp.Or(exit, io.EOF)))
 	if s.service == transport.ReceivePackServiceName && errors.As(exit, new(*ssh.ExitError)) {
 		return &refusedError{err}
@@ -176,10 +178,10 @@ func (s *sshSession) UploadPack(_ context.Context, request *packp.UploadPackRequ
 // ReceivePack implements transport.ReceivePackSession.
 func (s *sshSession) ReceivePack(_ context.Context, request *packp.ReferenceUpdateRequest) (*packp.ReportStatus, error) {
 	s.idle = false
-	sent := request.Encode(s.stdin) // a server that stops reading may still say why
+	sendErr := request.Encode(s.stdin) // a server that stops reading may still say why
 	_ = s.stdin.Close()
 	if !request.Capabilities.Supports(capability.ReportStatus) {
-		return nil, s.stderr.addTo(cmp.Or(sent, s.command.Wait()))
+		return nil, s.stderr.addTo(cmp.Or(sendErr, s.command.Wait()))
 	}
 	var output io.Reader = s.stdout
 	if request.Capabilities.Supports(capability.Sideband64k) {
@@ -188,11 +190,11 @@ func (s *sshSession) ReceivePack(_ context.Context, request *packp.ReferenceUpda
 	}
 	report := packp.NewReportStatus()
 	if err := report.Decode(output); err != nil {
-		return nil, s.stderr.addTo(cmp.Or(sent, err))
+		return nil, s.stderr.addTo(cmp.Or(sendErr, err))
 	}
 	_, err := io.Copy(io.Discard, output) // hooks such as post-receive run after the report
 	if err == nil && report.Error() != nil && request.Progress != nil {
-		_ = s.command.Wait() // which completes stderr
+		_ = s.command.Wait() // also drains stderr
 		_, _ = io.WriteString(request.Progress, s.stderr.String())
 	}
 	return report, report.Error()

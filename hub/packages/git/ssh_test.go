@@ -132,7 +132,7 @@ func (h *sshHost) open(t *testing.T, dir string, credentials git.Credentials) *g
 	return must(must(git.NewRemotes(t.TempDir(), false))(t).Get(h.url(dir), credentials))(t)
 }
 
-func TestSSHWithAnyOneHostKey(t *testing.T) {
+func TestSSHHostKeyTypes(t *testing.T) {
 	host := newSSHHost(t, runsGit)
 	for _, key := range host.keys {
 		server, _ := newServer(t)
@@ -144,7 +144,7 @@ func TestSSHWithAnyOneHostKey(t *testing.T) {
 	}
 }
 
-func TestSSHWithTheAgentOfTheUser(t *testing.T) {
+func TestSSHAgent(t *testing.T) {
 	server, _ := newServer(t)
 	host, keys, dir := newSSHHost(t, runsGit), agent.NewKeyring(), t.TempDir()
 	t.Setenv("SSH_AUTH_SOCK", "")
@@ -161,7 +161,7 @@ func TestSSHWithTheAgentOfTheUser(t *testing.T) {
 	must(host.open(t, server.Dir(repository), git.Credentials{}).Publish(t.Context(), publication("web", "1", 1)))(t)
 }
 
-func TestSSHFailuresSayWhy(t *testing.T) {
+func TestSSHErrors(t *testing.T) {
 	server, _ := newServer(t)
 	dir := server.Dir(repository)
 	host := newSSHHost(t, runsGit)
@@ -172,22 +172,22 @@ func TestSSHFailuresSayWhy(t *testing.T) {
 	stranger := host.credentials(t, host.keys[0])
 	stranger.SSHKey = readOnly.credentials(t, host.keys[0]).SSHKey
 	if _, err := host.open(t, dir, stranger).References(t.Context()); !errors.Is(err, git.ErrCredentials) {
-		t.Errorf("an unknown key gives %v", err)
+		t.Errorf("an unknown key returns %v", err)
 	}
 	_, err = host.open(t, dir+"-missing", host.credentials(t, host.keys[0])).References(t.Context())
 	wantError(t, err, "the server says", "-missing")
 
 	setHook(t, server, "pre-receive", "echo main is protected; exit 1")
-	for want, one := range map[string]*sshHost{"main is protected": host, "the key is read-only": readOnly} {
-		_, err := one.open(t, dir, one.credentials(t, one.keys[0])).Publish(t.Context(), publication("web", "1", 1))
+	for want, target := range map[string]*sshHost{"main is protected": host, "the key is read-only": readOnly} {
+		_, err := target.open(t, dir, target.credentials(t, target.keys[0])).Publish(t.Context(), publication("web", "1", 1))
 		if wantError(t, err, want); !git.IsRefused(err) {
-			t.Errorf("%v is no refusal", err)
+			t.Errorf("%v is not a refusal", err)
 		}
 	}
 }
 
 // The limit applies to the list of references, and not to the pack.
-func TestSSHBoundsTheListOfReferences(t *testing.T) {
+func TestSSHReferenceListLimit(t *testing.T) {
 	server, _ := newServer(t)
 	host, remotes := newSSHHost(t, runsGit), must(git.NewRemotes(t.TempDir(), false))(t)
 	const limit = 16 << 10

@@ -19,35 +19,36 @@ import (
 )
 
 const (
-	// maxAnswer bounds what a server says beside packs, in bytes: its branches and tags, and errors. The library has all of it in memory.
-	maxAnswer = 64 << 20
-	// maxPack bounds a pack, in bytes. Before that, limitSize says what to do about a repository that is too large.
-	maxPack = 2 * maxCopy
+	// maxResponse bounds responses other than packs, such as reference lists and errors, in bytes. go-git holds them in
+	// memory.
+	maxResponse = 64 << 20
+	// maxPack bounds a pack, in bytes. It is a backstop: limitSize normally triggers first, with an actionable error.
+	maxPack = 2 * maxCloneSize
 	// maxMessage bounds the server's messages in an error, in bytes.
 	maxMessage = 2 << 10
 )
 
-// The library has one client for each protocol, for all who use it.
+// go-git has one global client per protocol.
 func init() {
-	bounded := githttp.NewClient(&http.Client{Transport: bounded{}})
+	bounded := githttp.NewClient(&http.Client{Transport: boundedTransport{}})
 	client.InstallProtocol("http", bounded)
 	client.InstallProtocol("https", bounded)
 	client.InstallProtocol("ssh", sshTransport{})
-	// Azure DevOps requires multi_ack, which the library hides by default. It sends all it has in one round, so it only needs to skip the extra ACKs.
+	// Azure DevOps requires multi_ack, which go-git hides by default. It sends all it has in one round, so it only needs to skip the extra ACKs.
 	transport.UnsupportedCapabilities = []capability.Capability{capability.ThinPack}
 }
 
-// bounded ends answers that are too long, and trusts the CA of the repository that is called.
-type bounded struct{}
+// boundedTransport limits response sizes, and uses the transport of the Remote in the context, which trusts its CA.
+type boundedTransport struct{}
 
 // RoundTrip implements http.RoundTripper.
-func (bounded) RoundTrip(request *http.Request) (*http.Response, error) {
+func (boundedTransport) RoundTrip(request *http.Request) (*http.Response, error) {
 	if err := outbound.Check(request); err != nil {
 		return nil, err
 	}
-	next, limit := http.DefaultTransport, int64(maxAnswer)
-	if remote := called(request.Context()); remote != nil {
-		next, limit = remote.http, remote.all.maxAnswer
+	next, limit := http.DefaultTransport, int64(maxResponse)
+	if remote := remoteFromContext(request.Context()); remote != nil {
+		next, limit = remote.http, remote.pool.maxResponse
 	}
 	response, err := next.RoundTrip(request)
 	if err != nil {
@@ -66,26 +67,26 @@ type limitedReader struct {
 	limit, read int64
 }
 
-func (l *limitedReader) Read(part []byte) (int, error) {
+func (l *limitedReader) Read(buf []byte) (int, error) {
 	if l.read > l.limit {
 		return 0, fmt.Errorf("the server's response is larger than %d MiB: delete unused branches and tags, or put the packages into a repository of their own", l.limit>>20)
 	}
-	n, err := l.ReadCloser.Read(part)
+	n, err := l.ReadCloser.Read(buf)
 	l.read += int64(n)
 	return n, err
 }
 
-// messages keeps the beginning of what a server writes for people, such as the output of its hooks.
+// messages buffers the start of a server's human-readable output, such as hook messages.
 type messages struct {
 	mutex sync.Mutex
 	text  []byte
 }
 
-func (m *messages) Write(part []byte) (int, error) {
+func (m *messages) Write(buf []byte) (int, error) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	m.text = append(m.text, part[:min(len(part), maxMessage-len(m.text))]...)
-	return len(part), nil
+	m.text = append(m.text, buf[:min(len(buf), maxMessage-len(m.text))]...)
+	return len(buf), nil
 }
 
 func (m *messages) String() string {
@@ -107,12 +108,12 @@ func withMessage(err error, text string) error {
 	return fmt.Errorf("%w; the server says: %s", err, strings.Join(words, " "))
 }
 
-// withBody adds the body of an HTTP error, which the library drops. Only a server that has answered as a git server gets a POST, so this does not
+// withBody adds the body of an HTTP error, which go-git drops. Only a server that has answered as a git server gets a POST, so this does not
 // reveal the pages of other services that the hub can reach.
 func withBody(err error) error {
-	unexpected, failed := (*plumbing.UnexpectedError)(nil), (*githttp.Err)(nil)
-	if errors.As(err, &unexpected) && errors.As(unexpected.Err, &failed) && failed.Response.Request.Method == http.MethodPost {
-		return withMessage(err, failed.Reason)
+	unexpected, httpErr := (*plumbing.UnexpectedError)(nil), (*githttp.Err)(nil)
+	if errors.As(err, &unexpected) && errors.As(unexpected.Err, &httpErr) && httpErr.Response.Request.Method == http.MethodPost {
+		return withMessage(err, httpErr.Reason)
 	}
 	return err
 }

@@ -20,26 +20,26 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 )
 
-// ErrTagTaken says that the tag belongs to another revision.
+// ErrTagTaken means that the tag belongs to another revision.
 var ErrTagTaken = errors.New("the tag is taken")
 
-// attempts is how often a package is put on the newest commit, while others push too.
-const attempts = 5
+// maxPushAttempts bounds the retries of a push that races with other writers.
+const maxPushAttempts = 5
 
 // Publication is a package that is to be published.
 type Publication struct {
 	Branch, Directory, Tag string
 	Files                  content.Files
-	// ExactModes clears the executable bits on the branch also if Files lists no executables.
+	// ExactModes clears the executable bits on the branch even if Files lists no executables.
 	ExactModes bool
-	// ID is noted in the commit, so that a publication that was interrupted is not done twice.
+	// ID is recorded in the commit, so that an interrupted publication is not repeated.
 	ID string
-	// Order names the ChangeOrder that it is for, if there is one. It is noted too, see Found.
+	// Order names the ChangeOrder, if any. It is also recorded in the commit; see Found.Order.
 	Order  string
 	Author string
 	Time   time.Time
-	// Known are the commits of the revisions that this one may replace on the branch, the most likely first. If it is nil, they are those of all tags
-	// Directory/vN.
+	// Known are the commits of the revisions that this one may replace on the branch, most likely first. It defaults to
+	// the commits of all tags Directory/vN.
 	Known []string
 }
 
@@ -66,8 +66,9 @@ func (p Publication) signature() object.Signature {
 	return object.Signature{Name: p.Author, Email: email, When: p.Time}
 }
 
-// Publish commits the package to its branch, tags the commit, and returns it. Both happen at once where the server supports that; elsewhere, a repeated
-// call adds the tag to a commit that was left without one. It returns ErrTagTaken if another revision has the tag.
+// Publish commits the package to its branch, tags the commit, and returns its hash. The push is atomic if the server
+// supports that; otherwise a retry tags a commit that was left untagged. It returns ErrTagTaken if another revision has
+// the tag.
 func (r *Remote) Publish(ctx context.Context, publication Publication) (string, error) {
 	return call(ctx, r, func(ctx context.Context) (string, error) { return r.publish(ctx, publication) })
 }
@@ -75,7 +76,7 @@ func (r *Remote) Publish(ctx context.Context, publication Publication) (string, 
 func (r *Remote) publish(ctx context.Context, publication Publication) (string, error) {
 	var refused *refusedError
 	tried := ""
-	for range attempts {
+	for range maxPushAttempts {
 		references, err := r.references(ctx)
 		if err != nil {
 			return "", err
@@ -85,7 +86,7 @@ func (r *Remote) publish(ctx context.Context, publication Publication) (string, 
 		}
 		head := references["refs/heads/"+publication.Branch]
 		if refused != nil && head == tried && !strings.Contains(refused.Error(), "cannot lock ref") {
-			break // nobody else was pushing, so the server would refuse again
+			break // not a race, so the server would refuse again
 		}
 		commit, err := r.push(ctx, publication, references)
 		if !errors.As(err, &refused) {
@@ -96,7 +97,7 @@ func (r *Remote) publish(ctx context.Context, publication Publication) (string, 
 	return "", refused
 }
 
-// published returns the commit of a publication that was carried out already.
+// published returns the commit of a publication that was already pushed.
 func (r *Remote) published(ctx context.Context, publication Publication) (string, error) {
 	if err := r.fetch(ctx); err != nil {
 		return "", err
@@ -117,7 +118,7 @@ func (r *Remote) push(ctx context.Context, publication Publication, references m
 		return "", err
 	}
 	planned, err := r.plan(publication, references)
-	if errors.Is(err, plumbing.ErrObjectNotFound) || errors.Is(err, ErrChanged) { // the copy may lack the newest commits
+	if errors.Is(err, plumbing.ErrObjectNotFound) || errors.Is(err, ErrChanged) { // the clone may lack the newest commits
 		if err = r.fetch(ctx); err == nil {
 			planned, err = r.plan(publication, references)
 		}
@@ -137,14 +138,14 @@ type update struct {
 	commands []*packp.Command
 }
 
-// plan writes the commit of a publication into the copy.
+// plan writes the commit of a publication into the clone.
 func (r *Remote) plan(publication Publication, references map[string]string) (*update, error) {
 	branch := &packp.Command{Name: plumbing.NewBranchReferenceName(publication.Branch)}
 	tag := &packp.Command{Name: plumbing.NewTagReferenceName(publication.Tag)}
 	var head *object.Commit
 	var err error
 	if branch.Old = plumbing.NewHash(references[branch.Name.String()]); !branch.Old.IsZero() {
-		if head, err = r.copy.CommitObject(branch.Old); err != nil {
+		if head, err = r.clone.CommitObject(branch.Old); err != nil {
 			return nil, fmt.Errorf("reading commit %s of %s: %w", branch.Old, r.url, err)
 		}
 	}
@@ -177,15 +178,15 @@ func (r *Remote) plan(publication Publication, references map[string]string) (*u
 		return nil, err
 	}
 	tag.New = branch.New
-	return &update{objects: objects.made, commands: []*packp.Command{branch, tag}}, nil
+	return &update{objects: objects.written, commands: []*packp.Command{branch, tag}}, nil
 }
 
-// DeleteTag removes a tag, unless it is another commit's by now.
+// DeleteTag deletes a tag if it still points to the commit.
 func (r *Remote) DeleteTag(ctx context.Context, tag, commit string) error {
-	return r.deleteTag(ctx, tag, func(_ context.Context, present string) (bool, error) { return present == commit, nil })
+	return r.deleteTag(ctx, tag, func(_ context.Context, current string) (bool, error) { return current == commit, nil })
 }
 
-// Withdraw removes the tag of a publication that may have been carried out. That of another one stays.
+// Withdraw deletes a tag if the publication with this ID created it.
 func (r *Remote) Withdraw(ctx context.Context, tag, id string) error {
 	return r.deleteTag(ctx, tag, func(ctx context.Context, _ string) (bool, error) {
 		_, err := r.published(ctx, Publication{Tag: tag, ID: id})
@@ -196,8 +197,8 @@ func (r *Remote) Withdraw(ctx context.Context, tag, id string) error {
 	})
 }
 
-// deleteTag removes a tag if its commit is the right one.
-func (r *Remote) deleteTag(ctx context.Context, tag string, isRight func(ctx context.Context, commit string) (bool, error)) error {
+// deleteTag deletes a tag if its commit matches.
+func (r *Remote) deleteTag(ctx context.Context, tag string, matches func(ctx context.Context, commit string) (bool, error)) error {
 	_, err := call(ctx, r, func(ctx context.Context) (any, error) {
 		references, err := r.references(ctx)
 		name := plumbing.NewTagReferenceName(tag)
@@ -205,7 +206,7 @@ func (r *Remote) deleteTag(ctx context.Context, tag string, isRight func(ctx con
 		if err != nil || commit == "" {
 			return nil, err
 		}
-		if right, err := isRight(ctx, commit); err != nil || !right {
+		if ok, err := matches(ctx, commit); err != nil || !ok {
 			return nil, err
 		}
 		return nil, r.send(ctx, nil, &packp.Command{Name: name, Old: plumbing.NewHash(references[name.String()])})
@@ -213,19 +214,19 @@ func (r *Remote) deleteTag(ctx context.Context, tag string, isRight func(ctx con
 	return err
 }
 
-// IsRefused reports whether a server does not let these credentials do what was asked.
+// IsRefused reports whether the server rejected the credentials or the push.
 func IsRefused(err error) bool {
 	var refused *refusedError
 	return errors.Is(err, ErrCredentials) || errors.As(err, &refused)
 }
 
-// refusedError says that the server did not change the references.
+// refusedError means that the server rejected a reference update.
 type refusedError struct{ err error }
 
 func (e *refusedError) Error() string { return "the git server refuses the push: " + e.err.Error() }
 
-// send changes references of the server, and brings it the objects that they need: all or none, or else in order, up to the first refusal. go-git's own
-// push would walk first through all that any reference reaches, which takes longer with each revision.
+// send pushes objects and reference updates: atomically if the server supports that, and otherwise in order until the
+// first rejection. go-git's own push would first walk all reachable objects, which gets slower with each revision.
 func (r *Remote) send(ctx context.Context, objects []plumbing.Hash, commands ...*packp.Command) error {
 	endpoint, err := transport.NewEndpoint(r.url)
 	if err != nil {
@@ -244,8 +245,8 @@ func (r *Remote) send(ctx context.Context, objects []plumbing.Hash, commands ...
 	if err != nil {
 		return r.explain(err)
 	}
-	request, said := packp.NewReferenceUpdateRequestFromCapabilities(advertised.Capabilities), &messages{}
-	request.Commands, request.Progress = commands, said
+	request, output := packp.NewReferenceUpdateRequestFromCapabilities(advertised.Capabilities), &messages{}
+	request.Commands, request.Progress = commands, output
 	for _, wanted := range []capability.Capability{capability.Atomic, capability.Sideband64k} {
 		if advertised.Capabilities.Supports(wanted) {
 			if err := request.Capabilities.Set(wanted); err != nil {
@@ -256,28 +257,28 @@ func (r *Remote) send(ctx context.Context, objects []plumbing.Hash, commands ...
 	if !request.Capabilities.Supports(capability.Atomic) {
 		request.Commands = commands[:1]
 	}
-	if slices.ContainsFunc(request.Commands, func(command *packp.Command) bool { return command.Action() != packp.Delete }) { // if only an empty pack
+	if slices.ContainsFunc(request.Commands, func(command *packp.Command) bool { return command.Action() != packp.Delete }) { // requires a pack, even an empty one
 		reader, writer := io.Pipe()
-		ended := make(chan struct{})
+		done := make(chan struct{})
 		go func() {
-			defer close(ended)
-			_, err := packfile.NewEncoder(writer, r.copy.Storer, false).Encode(objects, 0)
+			defer close(done)
+			_, err := packfile.NewEncoder(writer, r.clone.Storer, false).Encode(objects, 0)
 			_ = writer.CloseWithError(err)
 		}()
-		defer func() { // also if the server does not read to the end
+		defer func() { // stop the encoder even if the server stops reading
 			_ = reader.Close()
-			<-ended
+			<-done
 		}()
 		request.Packfile = reader
 	}
 	report, err := session.ReceivePack(ctx, request)
 	switch {
 	case report != nil && report.Error() != nil:
-		return &refusedError{said.addTo(refusal(report))}
+		return &refusedError{output.addTo(refusal(report))}
 	case report == nil && err == nil && request.Capabilities.Supports(capability.ReportStatus):
 		return fmt.Errorf("git repository %s does not report whether it has accepted the push", r.url)
 	case err != nil || len(request.Commands) == len(commands):
-		return said.addTo(r.explain(err))
+		return output.addTo(r.explain(err))
 	}
 	return r.send(ctx, nil, commands[1:]...)
 }
@@ -288,7 +289,7 @@ func refusal(report *packp.ReportStatus) error {
 	if report.UnpackStatus != "ok" {
 		reasons = append(reasons, fmt.Sprintf("%.200q", report.UnpackStatus))
 	}
-	for _, status := range report.CommandStatuses[:min(len(report.CommandStatuses), 2)] { // as many as a push has
+	for _, status := range report.CommandStatuses[:min(len(report.CommandStatuses), 2)] { // a push has at most two commands
 		if status.Error() != nil {
 			reasons = append(reasons, fmt.Sprintf("%.200q: %.500q", status.ReferenceName.Short(), status.Status))
 		}

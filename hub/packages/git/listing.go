@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Listing is what a server answered when it was asked for its branches and tags. Callers share it and must not change it.
+// Listing is the result of listing a server's branches and tags. Callers share it and must not modify it.
 type Listing struct {
 	// References are as in Remote.References.
 	References    map[string]string
@@ -19,8 +19,8 @@ type Listing struct {
 	Err error
 }
 
-// ListSince returns the last listing unless it is older than since, so that all who follow a repository share one request, also
-// if it fails.
+// ListSince returns the cached listing unless it is older than since, so that all followers of a repository share one
+// request, even a failed one.
 func (r *Remote) ListSince(ctx context.Context, since time.Time) *Listing {
 	recent := func() *Listing {
 		if last := r.listing.Load(); last != nil && !last.Time.Before(since) {
@@ -32,7 +32,7 @@ func (r *Remote) ListSince(ctx context.Context, since time.Time) *Listing {
 		return last
 	}
 	listing, err := call(ctx, r, func(ctx context.Context) (*Listing, error) {
-		if last := recent(); last != nil { // somebody else asked while this call waited for its turn
+		if last := recent(); last != nil { // another caller refreshed it while this call was queued
 			return last, last.Err
 		}
 		listing := &Listing{Time: time.Now()}
