@@ -146,7 +146,7 @@ func TestFailedAdoptionUninstallsNothing(t *testing.T) {
 	priortool.WantAdopted(t, spokeClient, running, priortool.ArgoClientSide.Manager)
 }
 
-func TestAnInterruptedCopyOfRecordsIsCompleted(t *testing.T) {
+func TestInterruptedRecordCopyIsCompleted(t *testing.T) {
 	t.Parallel()
 	s, storage := newSpoke(t), newSpoke(t)
 	config, err := helm.Configuration(t.Context(), spokeConfig, storage.component.Namespace)
