@@ -21,21 +21,21 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// evaluator is the agents' of all tests: each worker process takes as long to start as a short test.
+// evaluator is shared by all agents, because a worker process takes as long to start as a short test.
 var evaluator *evaluate.Evaluator
 
-// ownAgents are the namespaces that the shared agent leaves alone.
+// ownAgents holds the namespaces that the shared agent ignores.
 var ownAgents sync.Map
 
-// ownAgent is the agent of one test.
+// ownAgent is an agent dedicated to one test.
 type ownAgent struct {
-	// options are the agent's, but for its hash key.
+	// options configure the agent. HashKey is overridden.
 	options agent.Options
 	calls   *callLog
 	stop    func(testing.TB)
 }
 
-// calls are those of the test's own agent.
+// calls returns the API call log of the test's own agent.
 func (s *spoke) calls() *callLog { return s.own().calls }
 
 func (s *spoke) own() *ownAgent {
@@ -48,7 +48,7 @@ func (s *spoke) own() *ownAgent {
 
 func (s *spoke) stopAgent() { s.own().stop(s.t) }
 
-// restartAgent stops the agent and starts a new one, with an empty memory.
+// restartAgent replaces the agent, dropping all in-memory state.
 func (s *spoke) restartAgent() {
 	s.t.Helper()
 	s.stopAgent()
@@ -56,7 +56,7 @@ func (s *spoke) restartAgent() {
 	s.startAgent()
 }
 
-// otherNamespace is one more that the test's own agent looks after, where the test makes it.
+// otherNamespace returns a second namespace that the test's own agent handles. The test must create it.
 func (s *spoke) otherNamespace() string { return s.ns + "-other" }
 
 func (s *spoke) startAgent() {
@@ -65,14 +65,14 @@ func (s *spoke) startAgent() {
 	kubeconfig := rest.CopyConfig(spokeConfig)
 	kubeconfig.Wrap(own.calls.wrap)
 	namespaces := map[string]cache.Config{s.ns: {}, s.otherNamespace(): {}}
-	watched := agent.CacheOptions()
-	watched.ByObject = map[client.Object]cache.ByObject{
+	cacheOptions := agent.CacheOptions()
+	cacheOptions.ByObject = map[client.Object]cache.ByObject{
 		&corev1alpha1.Component{}: {Namespaces: namespaces}, &corev1alpha1.Observation{}: {Namespaces: namespaces},
 		&corev1alpha1.EncryptedSecret{}: {Namespaces: namespaces},
 	}
-	stop, err := startAgent(kubeconfig, watched, own.options, func(namespace string) bool {
-		_, looked := namespaces[namespace]
-		return looked
+	stop, err := startAgent(kubeconfig, cacheOptions, own.options, func(namespace string) bool {
+		_, ok := namespaces[namespace]
+		return ok
 	})
 	if err != nil {
 		s.t.Fatal(err)
@@ -80,35 +80,35 @@ func (s *spoke) startAgent() {
 	own.stop = func(t testing.TB) {
 		t.Helper()
 		if err := stop(); err != nil {
-			t.Errorf("the agent ended: %v", err)
+			t.Errorf("the agent failed: %v", err)
 		}
 		own.stop = func(testing.TB) {}
 	}
 }
 
-// startSharedAgent looks after the Components of all tests that have no agent of their own.
+// startSharedAgent starts the agent for all tests that have none of their own.
 func startSharedAgent() (stop func() error, err error) {
-	watched := agent.CacheOptions()
+	cacheOptions := agent.CacheOptions()
 	// Tests of Observations have agents of their own.
-	watched.ByObject = map[client.Object]cache.ByObject{
+	cacheOptions.ByObject = map[client.Object]cache.ByObject{
 		&corev1alpha1.Observation{}: {Namespaces: map[string]cache.Config{metav1.NamespaceDefault: {}}},
 	}
-	return startAgent(spokeConfig, watched, agent.Options{}, func(namespace string) bool {
+	return startAgent(spokeConfig, cacheOptions, agent.Options{}, func(namespace string) bool {
 		_, own := ownAgents.Load(namespace)
 		return !own
 	})
 }
 
-// startAgent runs the agent as cmd/agent does, but for the ports that it does not need here. It learns of Components of other
-// agents by the objects that they own, and leaves alone what it does not look after.
-func startAgent(kubeconfig *rest.Config, watched cache.Options, options agent.Options, looksAfter func(namespace string) bool) (stop func() error, err error) {
+// startAgent runs the agent as cmd/agent does, but without listening on ports. Watches on owned objects also enqueue
+// the Components of other agents, so requests are filtered by handles.
+func startAgent(kubeconfig *rest.Config, cacheOptions cache.Options, options agent.Options, handles func(namespace string) bool) (stop func() error, err error) {
 	scheme, err := agent.NewScheme()
 	if err != nil {
 		return nil, err
 	}
 	mgr, err := ctrl.NewManager(kubeconfig, ctrl.Options{
 		Scheme:     scheme,
-		Cache:      watched,
+		Cache:      cacheOptions,
 		Metrics:    metricsserver.Options{BindAddress: "0"},
 		Controller: config.Controller{SkipNameValidation: ptr.To(true)},
 	})
@@ -125,7 +125,7 @@ func startAgent(kubeconfig *rest.Config, watched cache.Options, options agent.Op
 			next = wrap(next)
 		}
 		return reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
-			if !looksAfter(request.Namespace) {
+			if !handles(request.Namespace) {
 				return reconcile.Result{}, nil
 			}
 			return next.Reconcile(ctx, request)
@@ -136,11 +136,11 @@ func startAgent(kubeconfig *rest.Config, watched cache.Options, options agent.Op
 		cancel()
 		return nil, err
 	}
-	ended := make(chan error, 1)
-	go func() { ended <- mgr.Start(ctx) }()
+	done := make(chan error, 1)
+	go func() { done <- mgr.Start(ctx) }()
 	stop = func() error {
 		cancel()
-		err := <-ended
+		err := <-done
 		mgr.GetHTTPClient().CloseIdleConnections()
 		return err
 	}

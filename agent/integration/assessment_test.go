@@ -22,7 +22,7 @@ const pendingPod = `{apiVersion: v1, kind: Pod, metadata: {name: pending}, spec:
 
 func (s *spoke) awaitHealthMessage(name, text string) {
 	s.t.Helper()
-	testkit.Until(s.t, patience, "the condition Healthy says "+text, func() string {
+	testkit.Until(s.t, waitTimeout, "the condition Healthy says "+text, func() string {
 		conditions := s.get(name).Status.Conditions
 		if healthy := meta.FindStatusCondition(conditions, condition.Healthy); healthy != nil && strings.Contains(healthy.Message, text) {
 			return ""
@@ -90,7 +90,7 @@ func TestExemptObjectsDoNotCount(t *testing.T) {
 	s.awaitHealth("web", "r3", true)
 }
 
-func TestACrashLoopIsOneGapInHealth(t *testing.T) {
+func TestCrashLoopStaysUnhealthy(t *testing.T) {
 	forEachWorkloadType(t, func(s *spoke) {
 		pods := &corev1.PodList{}
 		testkit.Must(s.t, s.client.List(s.t.Context(), pods, client.InNamespace(s.ns)))
@@ -111,7 +111,7 @@ func TestACrashLoopIsOneGapInHealth(t *testing.T) {
 	})
 }
 
-func TestACorrectedHealthIsWithheldInsteadOfFailed(t *testing.T) {
+func TestStricterAssessmentWithholdsHealth(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	s.create(s.component("web", "r1", objectsDefinition(), objectsOf(t, webDeployment("replicas: 1"))))
 	s.awaitHealth("web", "r1", true)

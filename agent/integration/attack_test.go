@@ -21,63 +21,64 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// scene is what somebody finds who may write Components, and no more: one that the hub delivered, and what it signed before.
-type scene struct {
+// scenario is what an attacker who can only write Components starts with: a delivered Component, and its previous
+// signed manifest.
+type scenario struct {
 	*hub
 	name string
-	// older noted "first", and current notes "second".
+	// older has the text "first", and current has "second".
 	older, current *unstructured.Unstructured
 }
 
-func (h *hub) scene(name string) *scene {
+func (h *hub) scenario(name string) *scenario {
 	h.t.Helper()
-	return &scene{hub: h, name: name, older: h.deliver(name, "first"), current: h.deliver(name, "second")}
+	return &scenario{hub: h, name: name, older: h.deliver(name, "first"), current: h.deliver(name, "second")}
 }
 
-// write makes the Component what a manifest says, as whoever may write Components can.
-func (s *scene) write(manifest *unstructured.Unstructured) {
+// write applies a manifest as the attacker.
+func (s *scenario) write(manifest *unstructured.Unstructured) {
 	s.t.Helper()
-	testkit.Must(s.t, s.client.Patch(s.t.Context(), manifest.DeepCopy(), client.Apply, client.FieldOwner("somebody"), client.ForceOwnership))
+	testkit.Must(s.t, s.client.Patch(s.t.Context(), manifest.DeepCopy(), client.Apply, client.FieldOwner("attacker"), client.ForceOwnership))
 }
 
-func (s *scene) edit(patch string) {
+func (s *scenario) edit(patch string) {
 	s.t.Helper()
 	s.patch(corev1alpha1.GroupVersion.String(), "Component", s.name, patch)
 }
 
-// renamed is a manifest under another name, with all that was signed for it.
+// renamed returns a copy of a signed manifest under another name.
 func renamed(manifest *unstructured.Unstructured, name string) *unstructured.Unstructured {
 	other := manifest.DeepCopy()
 	other.SetName(name)
 	return other
 }
 
-// vanish deletes the Component behind the agent's back: without its finalizer, nothing of its end is noticed.
-func (s *scene) vanish() {
+// forceDelete deletes the Component and strips its finalizer, so that the agent does not process the deletion.
+func (s *scenario) forceDelete() {
 	s.t.Helper()
-	testkit.Until(s.t, patience, "the Component is gone at once", func() string {
+	testkit.Until(s.t, waitTimeout, "the Component is gone", func() string {
 		found := &corev1alpha1.Component{}
 		if s.client.Get(s.t.Context(), client.ObjectKey{Namespace: s.ns, Name: s.name}, found) != nil {
 			return ""
 		}
 		testkit.Must(s.t, client.IgnoreNotFound(s.client.Delete(s.t.Context(), found)))
-		free := client.RawPatch("application/merge-patch+json", []byte(`{"metadata":{"finalizers":null}}`))
-		testkit.Must(s.t, client.IgnoreNotFound(s.client.Patch(s.t.Context(), found, free)))
-		return "it is there"
+		removeFinalizers := client.RawPatch("application/merge-patch+json", []byte(`{"metadata":{"finalizers":null}}`))
+		testkit.Must(s.t, client.IgnoreNotFound(s.client.Patch(s.t.Context(), found, removeFinalizers)))
+		return "it still exists"
 	})
 }
 
-// Whoever may write Components has these ways to make the agent take something for the hub's word. Each is refused, with a condition and
-// an event; nothing is applied for it; and what the hub's own Component made goes on as it was.
+// Each attempt to pass off a Component as the hub's is refused with a condition and an event. Nothing is applied for
+// it, and the objects of the genuine Component are unchanged.
 func TestAttacks(t *testing.T) {
-	h, whole := newHub(t), t
+	h, parent := newHub(t), t
 	attacks := []struct {
 		name   string
 		reason string
-		// attack gives the name of the Component that is refused.
-		attack func(*scene) string
+		// attack returns the name of the Component that must be refused.
+		attack func(*scenario) string
 	}{
-		{"tampered payload", condition.ReasonUntrusted, func(s *scene) string {
+		{"tampered payload", condition.ReasonUntrusted, func(s *scenario) string {
 			payload, _, _ := unstructured.NestedString(s.current.Object, "spec", "signed", "payload")
 			decoded, err := base64.StdEncoding.DecodeString(payload)
 			testkit.Must(s.t, err)
@@ -89,89 +90,89 @@ func TestAttacks(t *testing.T) {
 			s.edit(`{"spec":{"signed":{"payload":"` + base64.StdEncoding.EncodeToString(decoded) + `"}}}`)
 			return s.name
 		}},
-		{"missing signature", condition.ReasonUntrusted, func(s *scene) string {
+		{"missing signature", condition.ReasonUntrusted, func(s *scenario) string {
 			s.edit(`{"spec":{"signed":null,"properties":{"text":"evil"}}}`)
 			return s.name
 		}},
-		{"unknown key", condition.ReasonUntrusted, func(s *scene) string {
+		{"unknown key", condition.ReasonUntrusted, func(s *scenario) string {
 			stranger := &hub{spoke: s.spoke, ring: sign.NewRing(), sequence: s.sequence}
 			s.write(stranger.signed(clusterName, s.component(s.name, "", inline("note", note), `{"text":"evil"}`)))
 			return s.name
 		}},
-		{"another cluster's", condition.ReasonUntrusted, func(s *scene) string {
+		{"signed for another cluster", condition.ReasonUntrusted, func(s *scenario) string {
 			s.write(s.signed("prod-eu", s.component(s.name, "", inline("note", note), `{"text":"evil"}`)))
 			return s.name
 		}},
-		{"another Component's", condition.ReasonUntrusted, func(s *scene) string {
+		{"signed for another Component", condition.ReasonUntrusted, func(s *scenario) string {
 			s.write(renamed(s.current, s.name+"-copy"))
 			return s.name + "-copy"
 		}},
-		{"another revision", condition.ReasonUntrusted, func(s *scene) string {
+		{"another revision", condition.ReasonUntrusted, func(s *scenario) string {
 			s.edit(`{"spec":{"revision":"r2"}}`)
 			return s.name
 		}},
-		{"an older one, under the newest revision", condition.ReasonUntrusted, func(s *scene) string {
+		{"replay, under the newest revision", condition.ReasonUntrusted, func(s *scenario) string {
 			older := s.older.DeepCopy()
 			testkit.Must(s.t, unstructured.SetNestedField(older.Object, revisionOf(s.current), "spec", "revision"))
 			s.write(older)
 			return s.name
 		}},
-		{"an older one", condition.ReasonReplayed, func(s *scene) string {
+		{"replay", condition.ReasonReplayed, func(s *scenario) string {
 			s.write(s.older)
 			return s.name
 		}},
-		{"a lower sequence", condition.ReasonReplayed, func(s *scene) string {
+		{"a lower sequence", condition.ReasonReplayed, func(s *scenario) string {
 			past := &hub{spoke: s.spoke, ring: s.ring}
 			s.write(past.signed(clusterName, s.component(s.name, "", inline("note", note), `{"text":"evil"}`)))
 			return s.name
 		}},
-		{"an older one, after the Component vanished", condition.ReasonReplayed, func(s *scene) string {
-			s.vanish()
+		{"replay, after the Component vanished", condition.ReasonReplayed, func(s *scenario) string {
+			s.forceDelete()
 			s.write(s.older)
 			return s.name
 		}},
-		{"an older one, after the agent was restarted", condition.ReasonReplayed, func(s *scene) string {
+		{"replay, after the agent was restarted", condition.ReasonReplayed, func(s *scenario) string {
 			s.stopAgent()
-			s.vanish()
+			s.forceDelete()
 			s.write(s.older)
 			s.restartAgent()
 			return s.name
 		}},
-		{"the newest one, after the hub has withdrawn it", condition.ReasonReplayed, func(s *scene) string {
+		{"replay of a withdrawn Component", condition.ReasonReplayed, func(s *scenario) string {
 			s.withdraw(s.current)
-			s.later.Store(int64(time.Minute)) // so that nobody waits for OCM's note
+			s.clockOffset.Store(int64(time.Minute)) // skip the wait for OCM to record the object
 			s.write(s.current)
 			return s.name
 		}},
-		{"the same, as if another Component's work had brought it", condition.ReasonReplayed, func(s *scene) string {
+		{"replay of a withdrawn Component with a forged owner", condition.ReasonReplayed, func(s *scenario) string {
 			other := s.deliver(s.name+"-other", "second")
 			s.withdraw(s.current)
-			s.later.Store(int64(time.Minute))
+			s.clockOffset.Store(int64(time.Minute))
 			forged := s.current.DeepCopy()
 			forged.SetOwnerReferences(s.object("core.wheelwright.dev/v1alpha1", "Component", other.GetName()).GetOwnerReferences())
 			s.write(forged)
 			return s.name
 		}},
-		{"a revision on a Component applied by hand", condition.ReasonUntrusted, func(s *scene) string {
-			byHand := s.standalone(s.name+"-by-hand", "", note, `{"text":"evil"}`)
-			s.create(byHand)
-			s.awaitRefusal(byHand.Name, condition.Applied, "default")
-			s.patch(corev1alpha1.GroupVersion.String(), "Component", byHand.Name, `{"spec":{"revision":"r1"}}`)
-			return byHand.Name
+		{"a revision on a Component applied by hand", condition.ReasonUntrusted, func(s *scenario) string {
+			standalone := s.standalone(s.name+"-by-hand", "", note, `{"text":"evil"}`)
+			s.create(standalone)
+			s.awaitRefusal(standalone.Name, condition.Applied, "default")
+			s.patch(corev1alpha1.GroupVersion.String(), "Component", standalone.Name, `{"spec":{"revision":"r1"}}`)
+			return standalone.Name
 		}},
-		{"the work of another Component as owner", condition.ReasonUntrusted, func(s *scene) string {
-			byHand := s.standalone(s.name+"-by-hand", "", note, `{"text":"evil"}`)
-			byHand.OwnerReferences = s.get(s.name).OwnerReferences
-			s.create(byHand)
-			return byHand.Name
+		{"the work of another Component as owner", condition.ReasonUntrusted, func(s *scenario) string {
+			standalone := s.standalone(s.name+"-by-hand", "", note, `{"text":"evil"}`)
+			standalone.OwnerReferences = s.get(s.name).OwnerReferences
+			s.create(standalone)
+			return standalone.Name
 		}},
 	}
 	for i, c := range attacks {
 		t.Run(c.name, func(t *testing.T) {
 			h.t = t
-			defer func() { h.t = whole }()
-			h.later.Store(0)
-			s := h.scene(fmt.Sprintf("web-%d", i))
+			defer func() { h.t = parent }()
+			h.clockOffset.Store(0)
+			s := h.scenario(fmt.Sprintf("web-%d", i))
 			attacked := c.attack(s)
 			refused := s.awaitReason(attacked, condition.Verified, c.reason)
 			if refused.Status != metav1.ConditionFalse || !strings.HasPrefix(refused.Message, "Refused: ") {
@@ -180,18 +181,18 @@ func TestAttacks(t *testing.T) {
 			s.awaitEventIn(s.ns, refused.Message)
 			s.checkNotes(attacked)
 
-			t.Log("the hub's word is taken again when OCM brings it")
-			s.bring(s.current)
+			t.Log("the genuine manifest is accepted when OCM reapplies it")
+			s.applyWork(s.current)
 			s.awaitHealth(s.name, revisionOf(s.current), true)
 			if last := s.checkNotes(s.name); last != "second" {
-				t.Errorf("%q is noted", last)
+				t.Errorf("got text %q", last)
 			}
 		})
 	}
 }
 
-// checkNotes wants nothing but what the hub signed to have been noted, and "first" never after "second". It gives the last note.
-func (s *scene) checkNotes(name string) (last string) {
+// checkNotes asserts that only signed texts were applied, and "first" never after "second". It returns the last text.
+func (s *scenario) checkNotes(name string) (last string) {
 	s.t.Helper()
 	s.spoke.record.mutex.Lock()
 	defer s.spoke.record.mutex.Unlock()
@@ -201,34 +202,34 @@ func (s *scene) checkNotes(name string) (last string) {
 		}
 		text := config.data["text"]
 		if text == "evil" || text == "first" && last == "second" {
-			s.t.Errorf("%s noted %q after %q", name, text, last)
+			s.t.Errorf("%s had text %q after %q", name, text, last)
 		}
 		last = text
 	}
 	return last
 }
 
-// What was signed for a namespace is worth nothing in another one.
+// A signature is valid only in the namespace that it was made for.
 func TestAttackFromAnotherNamespace(t *testing.T) {
 	h := newHub(t)
-	s := h.scene("web")
+	s := h.scenario("web")
 	other := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.otherNamespace()}}
 	s.create(other)
 	copied := s.current.DeepCopy()
 	copied.SetNamespace(other.Name)
 	s.write(copied)
 	key, found := client.ObjectKeyFromObject(copied), &corev1alpha1.Component{}
-	testkit.Until(s.t, patience, "it is refused", func() string {
+	testkit.Until(s.t, waitTimeout, "it is refused", func() string {
 		testkit.Must(s.t, s.client.Get(t.Context(), key, found))
-		for _, one := range found.Status.Conditions {
-			if one.Type == condition.Verified && one.Reason == condition.ReasonUntrusted {
+		for _, cond := range found.Status.Conditions {
+			if cond.Type == condition.Verified && cond.Reason == condition.ReasonUntrusted {
 				return ""
 			}
 		}
 		return pretty(found.Status)
 	})
 	testkit.Must(s.t, s.client.Delete(context.Background(), found))
-	testkit.Until(s.t, patience, "it is gone", func() string {
+	testkit.Until(s.t, waitTimeout, "it is gone", func() string {
 		if s.client.Get(context.Background(), key, found) == nil {
 			return pretty(found.Status)
 		}

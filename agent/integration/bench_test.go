@@ -14,19 +14,19 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// BenchmarkEditToHealthy measures from the edit of a Component, in a value that only its ConfigMap has, to the event that
-// says healthy at the edit's revision. The floor makes the same API calls and waits for the same events without an agent.
+// BenchmarkEditToHealthy measures the time from an edit that changes only a ConfigMap to the watch event that reports
+// the new revision as healthy. The floor makes the same API calls and waits for the same events without an agent.
 func BenchmarkEditToHealthy(b *testing.B) {
 	b.Run("agent", func(b *testing.B) {
 		s := newSpokeWithAgent(b, agent.Options{})
-		s.create(s.component("web", "r0", webservice(b), settled))
+		s.create(s.component("web", "r0", webservice(b), webProperties))
 		s.awaitHealth("web", "r0", true)
 		s.awaitQuiet("web")
 		measure(b, s, func(string) {})
 	})
 	b.Run("floor", func(b *testing.B) {
 		s := newSpokeWithAgent(b, agent.Options{})
-		s.create(s.component("web", "r0", webservice(b), settled))
+		s.create(s.component("web", "r0", webservice(b), webProperties))
 		s.awaitHealth("web", "r0", true)
 		s.stopAgent()
 		ledger, component := s.tracker("web"), s.get("web")
@@ -47,28 +47,28 @@ func BenchmarkEditToHealthy(b *testing.B) {
 	})
 }
 
-// measure edits the Component again and again. answer does what the agent would do, where there is none.
-func measure(b *testing.B, s *spoke, answer func(revision string)) {
+// measure edits the Component repeatedly. respond stands in for the agent in the floor benchmark.
+func measure(b *testing.B, s *spoke, respond func(revision string)) {
 	watcher, err := s.client.Watch(b.Context(), &corev1alpha1.ComponentList{}, client.InNamespace(s.ns))
 	if err != nil {
 		b.Fatal(err)
 	}
 	defer watcher.Stop()
-	var took []time.Duration
+	var latencies []time.Duration
 	for n := 0; b.Loop(); n++ {
 		revision := fmt.Sprintf("b%d", n)
 		start := time.Now()
 		s.dispatch("web", revision, fmt.Sprintf(`{"image":"nginx:1.27","config":{"greeting":%q}}`, revision))
-		answer(revision)
-		awaitTrue(b, watcher, revision)
-		took = append(took, time.Since(start))
+		respond(revision)
+		awaitHealthyEvent(b, watcher, revision)
+		latencies = append(latencies, time.Since(start))
 	}
-	slices.Sort(took)
-	b.ReportMetric(float64(took[len(took)/2].Microseconds()), "p50-µs")
-	b.ReportMetric(float64(took[len(took)*99/100].Microseconds()), "p99-µs")
+	slices.Sort(latencies)
+	b.ReportMetric(float64(latencies[len(latencies)/2].Microseconds()), "p50-µs")
+	b.ReportMetric(float64(latencies[len(latencies)*99/100].Microseconds()), "p99-µs")
 }
 
-func awaitTrue(b *testing.B, watcher watch.Interface, revision string) {
+func awaitHealthyEvent(b *testing.B, watcher watch.Interface, revision string) {
 	b.Helper()
 	for event := range watcher.ResultChan() {
 		component, ok := event.Object.(*corev1alpha1.Component)

@@ -8,67 +8,68 @@ import (
 	"sync"
 )
 
-// denied is how an API server refuses a request for lack of a right.
+// denied is the API server's response to an RBAC denial.
 const denied = `{"kind": "Status", "apiVersion": "v1", "status": "Failure", "reason": "Forbidden", "code": 403, "message": "it is forbidden: User \"agent\" cannot do it"}`
 
-// callLog counts the agent's writing API calls, events left out: they are made behind its back, and lost when there are too many.
+// callLog records the agent's API writes and injects faults. Events are excluded, because they are sent asynchronously
+// and may be dropped.
 type callLog struct {
 	mutex sync.Mutex
 	calls []string
-	// cut is set where the agent is cut off after so many writes more.
-	cut  bool
-	left int
-	// refuse, if any, tells the requests that fail without being made.
+	// cut is set if the agent is cut off after writesLeft more writes.
+	cut        bool
+	writesLeft int
+	// refuse, if set, selects requests that fail without being sent.
 	refuse func(*http.Request) bool
-	// answer, if any, gives the status that a request is answered with in place of the API server, or 0.
-	answer func(*http.Request) int
-	// watches end those that were begun.
+	// stub, if set, returns the HTTP status of a fake response, or 0 to send the request.
+	stub func(*http.Request) int
+	// watches cancel the started watch requests.
 	watches []context.CancelFunc
 }
 
-// cutWatches ends all watches, as a connection that breaks does.
+// cutWatches cancels all watches, as a broken connection does.
 func (c *callLog) cutWatches() {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	for _, end := range c.watches {
-		end()
+	for _, cancel := range c.watches {
+		cancel()
 	}
 	c.watches = nil
 }
 
-// breakable is request, so that cutWatches ends it if it is a watch.
-func (c *callLog) breakable(request *http.Request) *http.Request {
+// trackWatch makes a watch request cancelable by cutWatches.
+func (c *callLog) trackWatch(request *http.Request) *http.Request {
 	if !request.URL.Query().Has("watch") {
 		return request
 	}
-	ctx, end := context.WithCancel(request.Context())
+	ctx, cancel := context.WithCancel(request.Context())
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	c.watches = append(c.watches, end)
+	c.watches = append(c.watches, cancel)
 	return request.WithContext(ctx)
 }
 
-// answerSome answers the requests for which some gives an HTTP status.
-func (c *callLog) answerSome(some func(*http.Request) int) {
+// stubResponses fakes the response to each request for which statusOf returns a nonzero HTTP status.
+func (c *callLog) stubResponses(statusOf func(*http.Request) int) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	c.answer = some
+	c.stub = statusOf
 }
 
-func (c *callLog) answered(request *http.Request) int {
+func (c *callLog) stubbedStatus(request *http.Request) int {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if c.answer == nil {
+	if c.stub == nil {
 		return 0
 	}
-	return c.answer(request)
+	return c.stub(request)
 }
 
-// refuseSome lets the requests fail that some tells.
-func (c *callLog) refuseSome(some func(*http.Request) bool) {
+// failRequests makes the matching requests fail.
+func (c *callLog) failRequests(match func(*http.Request) bool) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	c.refuse = some
+	c.refuse = match
 }
 
 func (c *callLog) isRefused(request *http.Request) bool {
@@ -79,7 +80,7 @@ func (c *callLog) isRefused(request *http.Request) bool {
 
 func (c *callLog) wrap(next http.RoundTripper) http.RoundTripper {
 	return roundTripper(func(request *http.Request) (*http.Response, error) {
-		if c.isCut() { // a process that has ended makes no calls
+		if c.isCut() { // a dead process makes no calls
 			return nil, errCut
 		}
 		if isWrite(request) {
@@ -90,7 +91,7 @@ func (c *callLog) wrap(next http.RoundTripper) http.RoundTripper {
 		if c.isRefused(request) {
 			return nil, errCut
 		}
-		if status := c.answered(request); status != 0 {
+		if status := c.stubbedStatus(request); status != 0 {
 			response := &http.Response{StatusCode: status, Header: http.Header{}, Body: http.NoBody, Request: request}
 			if status == http.StatusForbidden {
 				response.Header.Set("Content-Type", "application/json")
@@ -98,7 +99,7 @@ func (c *callLog) wrap(next http.RoundTripper) http.RoundTripper {
 			}
 			return response, nil
 		}
-		response, err := next.RoundTrip(c.breakable(request))
+		response, err := next.RoundTrip(c.trackWatch(request))
 		if err != nil || !isWrite(request) || !c.countDown() {
 			return response, err
 		}
@@ -109,11 +110,11 @@ func (c *callLog) wrap(next http.RoundTripper) http.RoundTripper {
 }
 
 func isWrite(request *http.Request) bool {
-	ofEvents := strings.HasSuffix(request.URL.Path, "/events") || strings.Contains(request.URL.Path, "/events/")
-	return request.Method != http.MethodGet && !ofEvents
+	isEvent := strings.HasSuffix(request.URL.Path, "/events") || strings.Contains(request.URL.Path, "/events/")
+	return request.Method != http.MethodGet && !isEvent
 }
 
-// take gives the calls since the last take.
+// take returns and clears the recorded calls.
 func (c *callLog) take() []string {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()

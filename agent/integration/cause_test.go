@@ -12,7 +12,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestACauseFollowsNestedComponentsOfOneRevision(t *testing.T) {
+func TestCauseFollowsNestedComponents(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	s.install("leaf", `
 parameters: host: string
@@ -25,7 +25,7 @@ message: "db://user:hunter2@\(parameters.host) is down"`)
 	s.create(query)
 	await := func(want string) {
 		t.Helper()
-		testkit.Until(s.t, patience, "the answer is "+want, func() string {
+		testkit.Until(s.t, waitTimeout, "the answer is "+want, func() string {
 			answered := &corev1alpha1.Observation{}
 			testkit.Must(s.t, s.client.Get(t.Context(), client.ObjectKeyFromObject(query), answered))
 			if !strings.Contains(pretty(answered.Status.Causes), want) || answered.Status.Health != nil {
@@ -34,7 +34,7 @@ message: "db://user:hunter2@\(parameters.host) is down"`)
 			return ""
 		})
 	}
-	s.create(s.component("shop", "r1", inline("parent", s.named(parentOfLeaf)), `{"host":"one"}`))
+	s.create(s.component("shop", "r1", inline("parent", s.expandNames(parentOfLeaf)), `{"host":"one"}`))
 	await(`"revision":"q1","message":"Nested Component shop-leaf: db://[redacted]@one is down`)
 	s.dispatch("shop", "r2", `{"host":"two"}`)
 	s.awaitReason("shop", "Ready", "Unhealthy")

@@ -11,7 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// parent makes a leaf of what its properties say.
+// parentOfLeaf renders a leaf Component from its properties.
 const parentOfLeaf = `
 parameters: {host: string, bad: *false | bool}
 outputs: [
@@ -21,7 +21,7 @@ outputs: [
 isHealthy: true
 `
 
-func TestFieldAddedToAChildIsTakenAway(t *testing.T) {
+func TestFieldAddedToChildIsRemoved(t *testing.T) {
 	cases := map[string]string{
 		"a property":   `{"spec":{"properties":{"up":true}}}`,
 		"a deadline":   `{"spec":{"progressDeadlineSeconds":5}}`,
@@ -33,11 +33,11 @@ func TestFieldAddedToAChildIsTakenAway(t *testing.T) {
 	s.install("leaf", leaf)
 	for name, patch := range cases {
 		t.Run(name, func(t *testing.T) {
-			s.create(s.component("shop", "r1", inline("parent", s.named(parentOfLeaf)), `{"host":"one"}`))
+			s.create(s.component("shop", "r1", inline("parent", s.expandNames(parentOfLeaf)), `{"host":"one"}`))
 			s.awaitHealth("shop", "r1", true)
 			before := pretty(s.get("shop-leaf").Spec)
 			s.patch("core.wheelwright.dev/v1alpha1", "Component", "shop-leaf", patch)
-			testkit.Until(s.t, patience, "the child is as it was rendered", func() string {
+			testkit.Until(s.t, waitTimeout, "the child matches its rendering", func() string {
 				child := s.get("shop-leaf")
 				if pretty(child.Spec) != before {
 					return pretty(child)
@@ -50,16 +50,16 @@ func TestFieldAddedToAChildIsTakenAway(t *testing.T) {
 	}
 }
 
-func TestFieldAddedToAChildWhileTheAgentIsDown(t *testing.T) {
+func TestFieldAddedToChildIsRemovedAfterRestart(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	s.install("leaf", leaf)
-	s.create(s.component("shop", "r1", inline("parent", s.named(parentOfLeaf)), `{"host":"one"}`))
+	s.create(s.component("shop", "r1", inline("parent", s.expandNames(parentOfLeaf)), `{"host":"one"}`))
 	s.awaitHealth("shop", "r1", true)
 	before := pretty(s.get("shop-leaf").Spec)
 	s.stopAgent()
 	s.patch("core.wheelwright.dev/v1alpha1", "Component", "shop-leaf", `{"spec":{"properties":{"up":true}}}`)
 	s.startAgent()
-	testkit.Until(s.t, patience, "the child is as it was rendered", func() string {
+	testkit.Until(s.t, waitTimeout, "the child matches its rendering", func() string {
 		if child := s.get("shop-leaf"); pretty(child.Spec) != before {
 			return pretty(child)
 		}
@@ -68,13 +68,13 @@ func TestFieldAddedToAChildWhileTheAgentIsDown(t *testing.T) {
 	s.awaitReason("shop-leaf", condition.Ready, condition.ReasonReady)
 }
 
-const anything = `
+const anyProperties = `
 parameters: {...}
 outputs: [{name: "config", value: {apiVersion: "v1", kind: "ConfigMap", data: a: "1"}}]
 isHealthy: true
 `
 
-func TestChildIsWhatWasRenderedHoweverItIsWritten(t *testing.T) {
+func TestChildSpecHashSurvivesRoundTrip(t *testing.T) {
 	cases := map[string]string{
 		"null":          `properties: {a: null, b: {c: null}}`,
 		"empty":         `properties: {a: {}, b: [], c: ""}`,
@@ -89,10 +89,10 @@ func TestChildIsWhatWasRenderedHoweverItIsWritten(t *testing.T) {
 		"deadline":      `progressDeadlineSeconds: 600`,
 	}
 	s := newSpoke(t)
-	s.install("leaf", anything)
+	s.install("leaf", anyProperties)
 	for name, spec := range cases {
 		t.Run(name, func(t *testing.T) {
-			source := s.named(`
+			source := s.expandNames(`
 outputs: [{name: "leaf", value: {apiVersion: "core.wheelwright.dev/v1alpha1", kind: "Component", metadata: name: "shop-leaf", spec: {type: "LEAF", ` + strings.ReplaceAll(spec, "ANY", s.ns+"-leaf") + `}}}]
 isHealthy: true
 `)
@@ -104,10 +104,10 @@ isHealthy: true
 	}
 }
 
-func TestDependenciesOfAChildChangeTheirOrder(t *testing.T) {
+func TestReorderChildDependencies(t *testing.T) {
 	s := newSpoke(t)
-	s.install("leaf", anything)
-	source := s.named(`
+	s.install("leaf", anyProperties)
+	source := s.expandNames(`
 parameters: {needs: [...string]}
 outputs: [
 	{name: "a", type: "component", value: {type: "LEAF"}},
@@ -128,37 +128,37 @@ isHealthy: true
 	s.awaitReason("shop-leaf", condition.Ready, condition.ReasonReady)
 }
 
-// A child that names an account is no more than that account.
-func TestChildOfADispatchedComponentMayNameAnAccount(t *testing.T) {
+// A child that names a ServiceAccount is limited to its permissions.
+func TestDispatchedChildUsesServiceAccount(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	s.revoke()
 	s.account("limited", "configmaps")
 	s.install("leaf", twoKinds)
-	source := s.named(`
+	source := s.expandNames(`
 outputs: [{name: "leaf", value: {apiVersion: "core.wheelwright.dev/v1alpha1", kind: "Component", metadata: name: "shop-leaf", spec: {type: "LEAF", serviceAccountName: "limited"}}}]
 isHealthy: true
 `)
 	s.create(s.component("shop", "r1", inline("parent", source), `{}`))
-	testkit.Until(s.t, patience, "the child is there", func() string {
+	testkit.Until(s.t, waitTimeout, "the child exists", func() string {
 		if s.object("core.wheelwright.dev/v1alpha1", "Component", "shop-leaf") == nil {
-			return "it is not"
+			return "not found"
 		}
 		return ""
 	})
 	s.awaitRefusal("shop-leaf", condition.Applied, "limited")
 	if s.object("v1", "Secret", "shop-leaf") != nil {
-		t.Error("the Secret was made, which the account may not make")
+		t.Error("the Secret was created without permission")
 	}
 	s.allow("limited", "secrets")
 	s.awaitHealth("shop", "r1", true)
 	s.awaitReason("shop-leaf", condition.Verified, condition.ReasonComposed)
 }
 
-// A child that was given an account does not get the agent's rights back with the spec that it had before.
-func TestFormerSpecOfAChildHasNoRights(t *testing.T) {
+// Reverting a child to its previous spec must not restore the agent's permissions.
+func TestRevertedChildSpecIsAltered(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
-	s.install("leaf", anything)
-	source := s.named(`
+	s.install("leaf", anyProperties)
+	source := s.expandNames(`
 parameters: account?: string
 outputs: [{name: "leaf", value: {apiVersion: "core.wheelwright.dev/v1alpha1", kind: "Component", metadata: name: "shop-leaf", spec: {
 	type: "LEAF"
@@ -170,20 +170,20 @@ isHealthy: true
 	s.awaitHealth("shop", "r1", true)
 	s.dispatch("shop", "r2", `{"account":"limited"}`)
 	s.awaitHealth("shop", "r2", true)
-	s.calls().refuseSome(func(request *http.Request) bool { return strings.HasSuffix(request.URL.Path, "/components/shop-leaf") })
+	s.calls().failRequests(func(request *http.Request) bool { return strings.HasSuffix(request.URL.Path, "/components/shop-leaf") })
 	s.patch("core.wheelwright.dev/v1alpha1", "Component", "shop-leaf", `{"spec":{"serviceAccountName":null}}`)
 	s.awaitReason("shop-leaf", condition.Verified, condition.ReasonAltered)
-	s.calls().refuseSome(nil)
+	s.calls().failRequests(nil)
 	s.awaitReason("shop-leaf", condition.Verified, condition.ReasonComposed)
 }
 
-// A child that was judged over a tracker that somebody edited comes back once that is as it was.
-func TestChildOfAnEditedTrackerComesBack(t *testing.T) {
+// A child that an edit of its parent's tracker marked as altered recovers once the tracker is repaired.
+func TestChildRecoversAfterTrackerRepair(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	s.install("leaf", leaf)
-	s.create(s.component("shop", "r1", inline("parent", s.named(parentOfLeaf)), `{"host":"one"}`))
+	s.create(s.component("shop", "r1", inline("parent", s.expandNames(parentOfLeaf)), `{"host":"one"}`))
 	s.awaitHealth("shop", "r1", true)
-	s.calls().refuseSome(func(request *http.Request) bool { return strings.HasSuffix(request.URL.Path, "/"+s.ns+".shop") })
+	s.calls().failRequests(func(request *http.Request) bool { return strings.HasSuffix(request.URL.Path, "/"+s.ns+".shop") })
 	ledger := s.tracker("shop")
 	for i := range ledger.Spec.Resources {
 		ledger.Spec.Resources[i].SpecHash = "edited"
@@ -191,25 +191,25 @@ func TestChildOfAnEditedTrackerComesBack(t *testing.T) {
 	testkit.Must(s.t, s.client.Update(t.Context(), ledger))
 	s.patch("v1", "ConfigMap", "shop-leaf", `{"data":{"host":"drifted"}}`)
 	s.awaitReason("shop-leaf", condition.Verified, condition.ReasonAltered)
-	s.calls().refuseSome(nil)
+	s.calls().failRequests(nil)
 	s.awaitReason("shop-leaf", condition.Ready, condition.ReasonReady)
 	if got := s.configData("shop-leaf")["host"]; got != "one" {
 		t.Errorf("the host is %q", got)
 	}
 }
 
-// While the parent cannot be applied, its children stay looked after.
-func TestChildOfAParentThatFailsIsLookedAfter(t *testing.T) {
+// Children are still reconciled while their parent fails to apply.
+func TestChildOfFailingParentIsRepaired(t *testing.T) {
 	s := newSpoke(t)
 	s.install("leaf", leaf)
-	s.create(s.component("shop", "r1", inline("parent", s.named(parentOfLeaf)), `{"host":"one"}`))
+	s.create(s.component("shop", "r1", inline("parent", s.expandNames(parentOfLeaf)), `{"host":"one"}`))
 	s.awaitHealth("shop", "r1", true)
 	for _, attempt := range []string{"two", "three", "four", "five", "six", "seven"} {
 		s.dispatch("shop", attempt, fmt.Sprintf(`{"host":%q,"bad":true}`, attempt))
 		s.awaitHealth("shop", attempt, false)
 	}
 	s.patch("v1", "ConfigMap", "shop-leaf", `{"data":{"host":"drifted"}}`)
-	testkit.Until(s.t, patience, "the drift is corrected", func() string {
+	testkit.Until(s.t, waitTimeout, "the drift is corrected", func() string {
 		if s.configData("shop-leaf")["host"] != "one" {
 			return pretty(s.get("shop-leaf").Status)
 		}

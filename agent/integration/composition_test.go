@@ -17,7 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// leaf is healthy and exports a host as its properties say.
+// leaf takes its health and its exported host from its properties.
 const leaf = `
 parameters: {host: string, up: *true | bool}
 outputs: [{name: "config", value: {apiVersion: "v1", kind: "ConfigMap", data: {host: parameters.host, up: "\(parameters.up)"}}}]
@@ -25,7 +25,7 @@ isHealthy: context.status.config != _|_ && parameters.up
 exports: host: parameters.host
 `
 
-// middle makes a leaf, and exports what it exports.
+// middle renders a leaf and re-exports its host.
 const middle = `
 parameters: {host: string, up: *true | bool}
 outputs: [{name: "leaf", type: "component", value: {definition: "LEAF", parameters: {host: "db.\(parameter.host)", up: parameter.up}}}]
@@ -33,7 +33,7 @@ isHealthy: true
 exports: host: context.outputs.leaf.status.exports.host
 `
 
-// stack makes a middle, and a ConfigMap of what that exports.
+// stack renders a middle, and a ConfigMap from its exports.
 const stack = `
 parameters: {host: string, up: *true | bool, small: *false | bool}
 outputs: [
@@ -44,18 +44,18 @@ outputs: [
 exports: host: context.status.db.host
 `
 
-// install installs a component definition under a name of its own, which stands for NAME in source.
+// install installs a component definition under a name that is unique to the test.
 func (s *spoke) install(name, source string) *corev1alpha1.ComponentDefinition {
 	s.t.Helper()
 	def := &corev1alpha1.ComponentDefinition{ObjectMeta: metav1.ObjectMeta{Name: s.ns + "-" + name}}
-	def.Spec.Files = map[string]string{"template.cue": s.named(source)}
+	def.Spec.Files = map[string]string{"template.cue": s.expandNames(source)}
 	s.create(def)
 	s.t.Cleanup(func() { testkit.Must(s.t, s.client.Delete(context.Background(), def)) })
 	return def
 }
 
-// named puts the names of installed definitions into CUE.
-func (s *spoke) named(source string) string {
+// expandNames replaces LEAF and MIDDLE with the names of the installed definitions.
+func (s *spoke) expandNames(source string) string {
 	return strings.NewReplacer("LEAF", s.ns+"-leaf", "MIDDLE", s.ns+"-middle").Replace(source)
 }
 
@@ -63,7 +63,7 @@ func (s *spoke) stack(properties string) {
 	s.t.Helper()
 	s.install("leaf", leaf)
 	s.install("middle", middle)
-	s.create(s.component("shop", "r1", inline("stack", s.named(stack)), properties))
+	s.create(s.component("shop", "r1", inline("stack", s.expandNames(stack)), properties))
 }
 
 func TestCompositionOfTwoLevels(t *testing.T) {
@@ -71,7 +71,7 @@ func TestCompositionOfTwoLevels(t *testing.T) {
 	s.stack(`{"host":"one"}`)
 	shop := s.awaitHealth("shop", "r1", true)
 	if diff := cmp.Diff(map[string]string{"url": "http://db.one"}, s.configData("shop")); diff != "" {
-		t.Errorf("the ConfigMap of what the child exports (-want +got):\n%s", diff)
+		t.Errorf("the ConfigMap with the child's export (-want +got):\n%s", diff)
 	}
 	if got := string(shop.Status.Exports.Raw); got != `{"host":"db.one"}` {
 		t.Errorf("the parent exports %s", got)
@@ -84,12 +84,12 @@ func TestCompositionOfTwoLevels(t *testing.T) {
 		t.Errorf("the child of the child is composed by %q", got)
 	}
 
-	t.Log("what a child exports anew flows on, and the parent is not healthy before it has arrived")
+	t.Log("a changed export propagates, and the parent is not healthy before it has arrived")
 	s.dispatch("shop", "r2", `{"host":"two"}`)
 	s.awaitHealth("shop", "r2", true)
 	for _, seen := range s.record.statuses("shop") {
 		if health := seen.Status.Health; len(health) == 1 && health[0].Revision == "r2" && health[0].IsHealthy {
-			if diff := cmp.Diff(map[string]string{"url": "http://db.two"}, s.record.configAt("shop", number(seen.ResourceVersion))); diff != "" {
+			if diff := cmp.Diff(map[string]string{"url": "http://db.two"}, s.record.configAt("shop", parseVersion(seen.ResourceVersion))); diff != "" {
 				t.Errorf("healthy at r2 with (-want +got):\n%s", diff)
 			}
 		}
@@ -107,7 +107,7 @@ func TestCompositionOfTwoLevels(t *testing.T) {
 		t.Errorf("the output that waits has url %q, want it to stay", got)
 	}
 
-	t.Log("an output that is gone takes its child along, but not while another one waits")
+	t.Log("a removed child is pruned, but not while another output is pending")
 	s.dispatch("shop", "r4", `{"host":"two","up":false,"small":true}`)
 	s.awaitHealth("shop", "r4", false)
 	s.get("shop-second")
@@ -116,14 +116,14 @@ func TestCompositionOfTwoLevels(t *testing.T) {
 	s.awaitGone("shop-second")
 }
 
-func TestCompositionIsDeletedFromTheOutside(t *testing.T) {
+func TestCompositionDeletionOrder(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	s.stack(`{"host":"one"}`)
 	s.awaitHealth("shop", "r1", true)
 	s.patch("v1", "ConfigMap", "shop-db-leaf", `{"metadata":{"finalizers":["example.com/hold"]}}`)
 	s.calls().take()
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("shop")))
-	testkit.Until(s.t, patience, "the innermost object is being deleted", func() string {
+	testkit.Until(s.t, waitTimeout, "the innermost object is being deleted", func() string {
 		if s.object("v1", "ConfigMap", "shop-db-leaf").GetDeletionTimestamp() == nil {
 			return "it is not"
 		}
@@ -135,7 +135,7 @@ func TestCompositionIsDeletedFromTheOutside(t *testing.T) {
 		}
 	}
 	if s.configData("shop") == nil {
-		t.Error("what is applied before its children went before they were gone")
+		t.Error("the parent's ConfigMap was deleted before its children")
 	}
 	s.patch("v1", "ConfigMap", "shop-db-leaf", `{"metadata":{"finalizers":null}}`)
 	s.awaitGone("shop")
@@ -146,7 +146,7 @@ func TestCompositionIsDeletedFromTheOutside(t *testing.T) {
 	}
 }
 
-// chained makes a leaf of what another one exports. The first has the name that comes last.
+// chained renders a leaf from the exports of another. Their names sort in the opposite order.
 const chained = `
 parameters: {host: string, up: *true | bool}
 outputs: [
@@ -156,29 +156,29 @@ outputs: [
 isHealthy: true
 `
 
-// What was made of another part's exports goes before that part does.
-func TestChainIsDeletedFromItsEnd(t *testing.T) {
+// A consumer of exports is deleted before their producer.
+func TestChainIsDeletedInReverse(t *testing.T) {
 	s := newSpoke(t)
 	s.install("leaf", leaf)
-	s.create(s.component("shop", "r1", inline("chained", s.named(chained)), `{"host":"one"}`))
+	s.create(s.component("shop", "r1", inline("chained", s.expandNames(chained)), `{"host":"one"}`))
 	s.awaitHealth("shop", "r1", true)
 	s.patch("v1", "ConfigMap", "shop-a", `{"metadata":{"finalizers":["example.com/hold"]}}`)
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("shop")))
-	testkit.Until(s.t, patience, "the end of the chain is being deleted", func() string {
+	testkit.Until(s.t, waitTimeout, "the end of the chain is being deleted", func() string {
 		if s.object("v1", "ConfigMap", "shop-a").GetDeletionTimestamp() == nil {
 			return "it is not"
 		}
 		return ""
 	})
-	said := s.awaitReason("shop", condition.Ready, condition.ReasonDeleting).Message
+	message := s.awaitReason("shop", condition.Ready, condition.ReasonDeleting).Message
 	if first := s.get("shop-z"); first.DeletionTimestamp != nil {
-		t.Errorf("its beginning is being deleted too; the message is: %s", said)
+		t.Errorf("the producer is being deleted too; the message is: %s", message)
 	}
 	s.patch("v1", "ConfigMap", "shop-a", `{"metadata":{"finalizers":null}}`)
 	s.awaitGone("shop")
 }
 
-func TestDriftOfAChildIsCorrected(t *testing.T) {
+func TestChildDriftIsCorrected(t *testing.T) {
 	s := newSpoke(t)
 	s.stack(`{"host":"one"}`)
 	s.awaitHealth("shop", "r1", true)
@@ -186,7 +186,7 @@ func TestDriftOfAChildIsCorrected(t *testing.T) {
 		c.Spec.Properties = &runtime.RawExtension{Raw: []byte(`{"host":"drifted"}`)}
 		delete(c.Annotations, corev1alpha1.ComposedByAnnotation)
 	})
-	testkit.Until(s.t, patience, "the child is as rendered", func() string {
+	testkit.Until(s.t, waitTimeout, "the child is as rendered", func() string {
 		child := s.get("shop-db")
 		if child.Annotations[corev1alpha1.ComposedByAnnotation] != "stack" {
 			return pretty(child.Annotations)
@@ -195,22 +195,22 @@ func TestDriftOfAChildIsCorrected(t *testing.T) {
 	})
 	uid := string(s.get("shop").UID)
 	s.edit("shop-db", func(c *corev1alpha1.Component) { delete(c.Labels, corev1alpha1.ComponentUIDLabel) })
-	testkit.Until(s.t, patience, "the child has its owner's label", func() string {
+	testkit.Until(s.t, waitTimeout, "the child has its owner's label", func() string {
 		return cmp.Diff(uid, s.get("shop-db").Labels[corev1alpha1.ComponentUIDLabel])
 	})
 	before := s.get("shop-db").UID
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("shop-db")))
-	testkit.Until(s.t, patience, "the child is made anew", func() string {
+	testkit.Until(s.t, waitTimeout, "the child is recreated", func() string {
 		if found := s.object("core.wheelwright.dev/v1alpha1", "Component", "shop-db"); found == nil || found.GetUID() == before {
-			return "it is not there"
+			return "not recreated yet"
 		}
 		return ""
 	})
 	s.awaitHealth("shop", "r1", true)
-	testkit.Until(s.t, patience, "the outputs are those of the child", func() string { return cmp.Diff("http://db.one", s.configData("shop")["url"]) })
+	testkit.Until(s.t, waitTimeout, "the outputs are those of the child", func() string { return cmp.Diff("http://db.one", s.configData("shop")["url"]) })
 }
 
-func TestCompositionOfItselfIsRefused(t *testing.T) {
+func TestRecursiveCompositionIsRefused(t *testing.T) {
 	s := newSpoke(t)
 	const self = `
 parameters: {}
@@ -219,7 +219,7 @@ outputs: [
 	{name: "again", type: "component", value: type: "MIDDLE"},
 ]`
 	s.install("middle", self)
-	direct := s.component("direct", "r1", inline(s.ns+"-middle", s.named(self)), `{}`)
+	direct := s.component("direct", "r1", inline(s.ns+"-middle", s.expandNames(self)), `{}`)
 	s.create(direct)
 	refused := s.awaitReason("direct", condition.Rendered, condition.ReasonCompositionRefused)
 	for _, part := range []string{"direct-again", s.ns + "-middle > " + s.ns + "-middle"} {
@@ -228,21 +228,21 @@ outputs: [
 		}
 	}
 
-	t.Log("by way of another one")
-	s.create(s.component("outer", "r1", inline("outer", s.named(`
+	t.Log("recursion below another Component")
+	s.create(s.component("outer", "r1", inline("outer", s.expandNames(`
 parameters: {}
 outputs: [{name: "in", type: "component", value: type: "MIDDLE"}]`)), `{}`))
 	s.awaitReason("outer", condition.Healthy, condition.ReasonUnhealthy)
 	s.awaitReason("outer-in", condition.Rendered, condition.ReasonCompositionRefused)
 	if s.object("core.wheelwright.dev/v1alpha1", "Component", "outer-in-again") != nil {
-		t.Error("the Component that is part of itself was made")
+		t.Error("the recursive child was created")
 	}
 }
 
 func TestCompositionIsBounded(t *testing.T) {
 	s := newSpoke(t)
 	s.install("leaf", leaf)
-	deep := s.component("deep", "r1", inline("deep", s.named(`
+	deep := s.component("deep", "r1", inline("deep", s.expandNames(`
 parameters: {}
 outputs: [{name: "leaf", type: "component", value: {type: "LEAF", properties: host: "x"}}]`)), `{}`)
 	deep.Annotations = map[string]string{corev1alpha1.ComposedByAnnotation: "a,b,c,d,e,f"}
@@ -254,17 +254,17 @@ outputs: [{name: "leaf", type: "component", value: {type: "LEAF", properties: ho
 	})
 	refused := s.awaitReason("deep", condition.Rendered, condition.ReasonCompositionRefused)
 	if !strings.Contains(refused.Message, "a > b > c > d > e > f > g > deep > "+s.ns+"-leaf") {
-		t.Errorf("the message does not say what leads there: %s", refused.Message)
+		t.Errorf("the message lacks the composition path: %s", refused.Message)
 	}
 }
 
-func TestComponentOfSomebodyElseIsNotTakenOver(t *testing.T) {
+func TestForeignComponentIsNotAdopted(t *testing.T) {
 	s := newSpoke(t)
 	s.install("leaf", leaf)
 	own := s.component("shop-leaf", "", inline("leaf", leaf), `{"host":"mine"}`)
 	s.create(own)
 	s.awaitReason("shop-leaf", condition.Ready, condition.ReasonReady)
-	shop := inline("shop", s.named(`
+	shop := inline("shop", s.expandNames(`
 parameters: {}
 outputs: [{name: "leaf", type: "component", value: {type: "LEAF", properties: host: "x"}}]`))
 	s.create(s.component("shop", "r1", shop, `{}`))
@@ -273,14 +273,14 @@ outputs: [{name: "leaf", type: "component", value: {type: "LEAF", properties: ho
 		t.Errorf("the message does not name the Component: %s", refused.Message)
 	}
 	if got := string(s.get("shop-leaf").Spec.Properties.Raw); got != `{"host":"mine"}` {
-		t.Errorf("the Component of somebody else has properties %s", got)
+		t.Errorf("the foreign Component has properties %s", got)
 	}
 
-	t.Log("nor that of another composition")
+	t.Log("the child of another Component is not adopted either")
 	other := s.component("shop2", "r1", inline("shop2", shop.Files["template.cue"]), `{}`)
 	s.create(other)
 	s.awaitHealth("shop2", "r1", true)
-	s.create(s.component("third", "r1", inline("third", s.named(`
+	s.create(s.component("third", "r1", inline("third", s.expandNames(`
 parameters: {}
 outputs: [{name: "c", value: {apiVersion: "core.wheelwright.dev/v1alpha1", kind: "Component", metadata: name: "shop2-leaf", spec: {type: "LEAF", properties: host: "y"}}}]`)), `{}`))
 	refused = s.awaitReason("third", condition.Applied, condition.ReasonOwnedByAnother)
@@ -289,8 +289,8 @@ outputs: [{name: "c", value: {apiVersion: "core.wheelwright.dev/v1alpha1", kind:
 	}
 }
 
-// A chain is between outputs of any kind.
-func TestOutputReadsWhatTheClusterGave(t *testing.T) {
+// Outputs of any kind can be chained.
+func TestOutputReadsLiveValue(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("web", "r1", inline("web", `
 parameters: {}
@@ -306,7 +306,7 @@ outputs: [
 	}
 }
 
-func TestOutputsThatWaitForEachOtherAreRefused(t *testing.T) {
+func TestOutputCycleIsRefused(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("web", "r1", inline("web", `
 parameters: {}
@@ -322,8 +322,8 @@ outputs: [
 	}
 }
 
-// A parent and its children come to rest: what is quiet stays quiet, and an event of a child that changes nothing is not written on.
-func TestCompositionComesToRest(t *testing.T) {
+// A settled composition causes no writes, even after a watch event of a child that changes nothing.
+func TestCompositionSettles(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	s.stack(`{"host":"one"}`)
 	s.awaitHealth("shop", "r1", true)
@@ -332,19 +332,19 @@ func TestCompositionComesToRest(t *testing.T) {
 	s.patch("core.wheelwright.dev/v1alpha1", "Component", "shop-db", `{"metadata":{"labels":{"example.com/note":"hello"}}}`)
 	s.awaitCompositionQuiet()
 	if calls := s.calls().take(); len(calls) > 0 {
-		t.Errorf("a label of somebody else on a child led to %q", calls)
+		t.Errorf("a foreign label on a child led to %q", calls)
 	}
 
-	t.Log("a change two levels down costs its writes and those of the status on the way, twice at most")
+	t.Log("a change two levels down causes a bounded number of writes")
 	s.dispatch("shop", "r2", `{"host":"two"}`)
 	s.awaitHealth("shop", "r2", true)
 	s.awaitCompositionQuiet()
 	calls := s.calls().take()
-	if most := 20; len(calls) > most {
-		t.Errorf("got %d writes, want at most %d: %q", len(calls), most, calls)
+	if limit := 20; len(calls) > limit {
+		t.Errorf("got %d writes, want at most %d: %q", len(calls), limit, calls)
 	}
 
-	t.Log("after a restart, a revision without a change is all that is written down")
+	t.Log("after a restart, a revision without a change writes only the status")
 	s.calls().take()
 	s.restartAgent()
 	s.dispatch("shop", "r3", `{"host":"two"}`)
@@ -356,12 +356,12 @@ func TestCompositionComesToRest(t *testing.T) {
 	}
 }
 
-// What a workflow has completed stays so, though an output comes to wait for what another one does not export any more.
-func TestAFinishedWorkflowRestsWhileAnOutputWaits(t *testing.T) {
+// A completed workflow does not rerun when an output starts waiting for an export that has disappeared.
+func TestPendingOutputDoesNotRerunWorkflow(t *testing.T) {
 	s := newSpoke(t)
 	part := s.install("leaf", leaf)
 	s.install("middle", middle)
-	def := inline("stack", s.named(stack))
+	def := inline("stack", s.expandNames(stack))
 	def.Files["workflow.cue"] = "workflow: create: [" + job("migrate", `"up"`) + "]\n"
 	s.create(s.component("shop", "r1", def, `{"host":"one"}`))
 	s.awaitHealth("shop", "r1", true)
@@ -374,8 +374,8 @@ func TestAFinishedWorkflowRestsWhileAnOutputWaits(t *testing.T) {
 	s.wantJobs(map[string]int{"migrate": 1})
 }
 
-// awaitCompositionQuiet waits until no Component of the namespace has changed for twenty readings in a row, and gives the resource
-// versions.
+// awaitCompositionQuiet waits until no Component of the namespace has changed for twenty consecutive polls, and returns
+// the resource versions.
 func (s *spoke) awaitCompositionQuiet() string {
 	s.t.Helper()
 	last := ""
@@ -383,8 +383,8 @@ func (s *spoke) awaitCompositionQuiet() string {
 		components := &corev1alpha1.ComponentList{}
 		testkit.Must(s.t, s.client.List(s.t.Context(), components, client.InNamespace(s.ns)))
 		versions := map[string]string{"ConfigMap": versionOf(s.object("v1", "ConfigMap", "shop"))}
-		for _, one := range components.Items {
-			versions[one.Name] = one.ResourceVersion
+		for _, component := range components.Items {
+			versions[component.Name] = component.ResourceVersion
 		}
 		if now := pretty(versions); now == last {
 			same++

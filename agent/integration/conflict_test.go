@@ -15,8 +15,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// A call with an effect is made once, though somebody writes to the Component while it is made.
-func TestACallIsMadeOnceWhateverIsWrittenMeanwhile(t *testing.T) {
+// A call with side effects is not repeated if the Component is modified during it.
+func TestStatusConflictDoesNotRepeatCall(t *testing.T) {
 	s := newSpoke(t)
 	for name, test := range map[string]struct {
 		patch    string
@@ -44,7 +44,7 @@ func TestACallIsMadeOnceWhateverIsWrittenMeanwhile(t *testing.T) {
 				"import \"vela/http\"\npost: http.#HTTPDo & {$params: {method: \"POST\", url: %q}}", receiver.URL)}
 			s.create(step)
 			s.create(s.component(name, "r1", flow(fmt.Sprintf(`{type: "dispatch"}, {type: %q}`, step.Name), ""), `{"text":"a"}`))
-			testkit.Until(s.t, patience, "everything asked for is done", func() string {
+			testkit.Until(s.t, waitTimeout, "the workflow has finished", func() string {
 				status := s.get(name).Status
 				done := len(status.Health) == 1 && status.Health[0] == corev1alpha1.RevisionHealth{Revision: test.revision, IsHealthy: true}
 				if !done || calls.Load() < test.calls || name == "restarted" && status.WorkflowRequest == "" {

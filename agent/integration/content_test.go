@@ -27,8 +27,8 @@ func (s *spoke) chunked(config string) (*corev1alpha1.Component, []chunk.Chunk) 
 
 func TestNothingChangesUntilAllChunksVerify(t *testing.T) {
 	h := newHub(t)
-	secret := func(one chunk.Chunk) *unstructured.Unstructured {
-		return one.Secret(types.NamespacedName{Namespace: h.ns, Name: "web"})
+	secret := func(piece chunk.Chunk) *unstructured.Unstructured {
+		return piece.Secret(types.NamespacedName{Namespace: h.ns, Name: "web"})
 	}
 	wantOnly := func(want string) {
 		t.Helper()
@@ -40,16 +40,16 @@ func TestNothingChangesUntilAllChunksVerify(t *testing.T) {
 	}
 	component, first := h.chunked("first")
 	manifest := h.signed(clusterName, component)
-	h.bring(manifest)
-	for _, one := range first {
-		h.apply(secret(one))
+	h.applyWork(manifest)
+	for _, piece := range first {
+		h.apply(secret(piece))
 	}
 	h.awaitHealth("web", revisionOf(manifest), true)
 
 	component, second := h.chunked("second")
 	manifest = h.signed(clusterName, component)
 	h.apply(secret(second[0]))
-	h.bring(manifest)
+	h.applyWork(manifest)
 	h.awaitReason("web", condition.Rendered, condition.ReasonContentMissing)
 	wantOnly("first")
 	h.apply(secret(chunk.Chunk{Digest: second[1].Digest, Compressed: first[1].Compressed}))
@@ -70,7 +70,7 @@ func TestNothingChangesUntilAllChunksVerify(t *testing.T) {
 	wantOnly("")
 }
 
-func TestAStandaloneComponentCannotReadChunks(t *testing.T) {
+func TestStandaloneComponentCannotReadChunks(t *testing.T) {
 	s := newSpoke(t)
 	component, _ := s.chunked("first")
 	s.create(component)

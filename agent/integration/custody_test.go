@@ -35,7 +35,7 @@ const (
 
 func objectList(objects ...string) string { return `{"objects":[` + strings.Join(objects, ",") + `]}` }
 
-// manifest is an object as JSON. metadata and body are further fields, each with a leading comma.
+// manifest returns an object as JSON. metadata and body are extra fields, each with a leading comma.
 func manifest(apiVersion, kind, name, metadata, body string) string {
 	return fmt.Sprintf(`{"apiVersion":%q,"kind":%q,"metadata":{"name":%q%s}%s}`, apiVersion, kind, name, metadata, body)
 }
@@ -69,7 +69,7 @@ func (s *spoke) decode(encoded string) *unstructured.Unstructured {
 	return decoded
 }
 
-// uids has "" for objects that are gone or going.
+// uids returns the UID of each object, or "" if it is missing or terminating.
 func (s *spoke) uids(objects ...string) map[string]types.UID {
 	uids := map[string]types.UID{}
 	for _, encoded := range objects {
@@ -93,7 +93,7 @@ func (s *spoke) wantUIDs(before map[string]types.UID) {
 
 func (s *spoke) awaitDeleted(objects ...string) {
 	s.t.Helper()
-	testkit.Until(s.t, patience, "objects are deleted", func() string {
+	testkit.Until(s.t, waitTimeout, "objects are deleted", func() string {
 		for encoded, uid := range s.uids(objects...) {
 			if uid != "" {
 				return encoded
@@ -103,8 +103,8 @@ func (s *spoke) awaitDeleted(objects ...string) {
 	})
 }
 
-// state gives a Component a handover statement for a revision, as the hub does.
-func (s *spoke) state(name, revision string, release bool, successors ...string) {
+// setHandover annotates a Component with a handover statement for a revision, as the hub does.
+func (s *spoke) setHandover(name, revision string, release bool, successors ...string) {
 	s.t.Helper()
 	statement := &handover.Statement{Sequence: 1, Release: release}
 	for _, successor := range successors {
@@ -120,12 +120,12 @@ func (s *spoke) state(name, revision string, release bool, successors ...string)
 
 func (s *spoke) awaitMessage(name, typ string, texts ...string) {
 	s.t.Helper()
-	testkit.Until(s.t, patience, fmt.Sprintf("condition %s of %s says %q", typ, name, texts), func() string {
+	testkit.Until(s.t, waitTimeout, fmt.Sprintf("condition %s of %s says %q", typ, name, texts), func() string {
 		conditions := s.get(name).Status.Conditions
 		for _, text := range texts {
 			found := false
-			for _, one := range conditions {
-				found = found || one.Type == typ && strings.Contains(one.Message, text)
+			for _, cond := range conditions {
+				found = found || cond.Type == typ && strings.Contains(cond.Message, text)
 			}
 			if !found {
 				return pretty(conditions)
@@ -137,18 +137,18 @@ func (s *spoke) awaitMessage(name, typ string, texts ...string) {
 
 func TestCustodyStopsCascades(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{}) // a Namespace waits for all Components, and the shared agent sees some that it never reconciles
-	space := func(suffix, metadata string) string { return manifest("v1", "Namespace", s.ns+suffix, metadata, "") }
+	namespace := func(suffix, metadata string) string { return manifest("v1", "Namespace", s.ns+suffix, metadata, "") }
 	in := func(suffix string) string { return fmt.Sprintf(`,"namespace":%q`, s.ns+suffix) }
 	staying := []string{manifest("v1", "ConfigMap", "rendered", in("-used"), ""), s.volume(s.ns+"-wanted", "reclaimed")}
 	kept := []string{
-		space("", markedDelete), space("-plain", ""), space("-used", markedDelete), space("-data", markedDelete),
+		namespace("", markedDelete), namespace("-plain", ""), namespace("-used", markedDelete), namespace("-data", markedDelete),
 		boundClaim("retained", in("-data")+markedRetain, "none"), boundClaim("reclaimed", "", s.ns+"-wanted"), s.customKind("Used"),
 	}
-	deleted := []string{space("-marked", markedDelete), s.customKind("Unused"), boundClaim("unprotected", "", "none")}
+	deleted := []string{namespace("-marked", markedDelete), s.customKind("Unused"), boundClaim("unprotected", "", "none")}
 	s.create(s.component("app", "r1", inline("objects", anyObjects), objectList(append(append(kept, deleted...), staying...)...)))
 	s.awaitHealth("app", "r1", true)
 	foreign := manifest(s.ns+".example.org/v1", "Used", "theirs", "", "")
-	testkit.Until(s.t, patience, "the kind is served", func() string {
+	testkit.Until(s.t, waitTimeout, "the kind is served", func() string {
 		if err := s.client.Create(t.Context(), s.decode(foreign)); err != nil {
 			return err.Error()
 		}
@@ -175,7 +175,7 @@ func TestCustodyProtectsBoundClaims(t *testing.T) {
 	s.awaitHealth("app", "r1", true)
 	dependent := boundClaim("dependent", fmt.Sprintf(`,"ownerReferences":[{"apiVersion":"apps/v1","kind":"StatefulSet","name":"db","uid":%q}]`, s.uids(set)[set]), "none")
 	s.create(s.decode(dependent))
-	testkit.Until(s.t, patience, "the volume is bound", func() string {
+	testkit.Until(s.t, waitTimeout, "the volume is bound", func() string {
 		volume := &corev1.PersistentVolume{}
 		testkit.Must(s.t, s.client.Get(t.Context(), client.ObjectKey{Name: s.ns}, volume))
 		if volume.Spec.ClaimRef.UID == "" {
@@ -204,7 +204,7 @@ func TestCustodyWaitsForSuccessorsAndConfirmation(t *testing.T) {
 	s.awaitHealth("a", "a1", true)
 	before := s.uids(moved)
 
-	s.state("a", "a2", false, "b@b2")
+	s.setHandover("a", "a2", false, "b@b2")
 	s.dispatch("a", "a2", objectList())
 	s.awaitHealth("a", "a2", true)
 	s.create(s.component("b", "b1", undone, `{"objects":"broken"}`))
@@ -217,7 +217,7 @@ func TestCustodyWaitsForSuccessorsAndConfirmation(t *testing.T) {
 	s.awaitDeleted(dropped)
 	s.wantUIDs(before)
 
-	s.state("b", "b2", true, "c@c1")
+	s.setHandover("b", "b2", true, "c@c1")
 	s.create(s.component("c", "c1", objects, objectList(moved)))
 	s.awaitHealth("c", "c1", true)
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("b")))
@@ -243,31 +243,31 @@ func TestCustodyOfHelmReleases(t *testing.T) {
 		component.Spec.DeletionProtection = true
 		s.create(component)
 	}
-	space, claim, volume := manifest("v1", "Namespace", s.ns+"-chart", "", ""), boundClaim("data", "", s.ns), s.volume(s.ns, "data")
+	namespace, claim, volume := manifest("v1", "Namespace", s.ns+"-chart", "", ""), boundClaim("data", "", s.ns), s.volume(s.ns, "data")
 	outward, inward, dropped := plainConfig("outward"), plainConfig("inward"), plainConfig("dropped")
 	s.create(s.component("plain", "p1", inline("objects", anyObjects), objectList(inward)))
-	install("old", space, claim, volume, outward, dropped)
+	install("old", namespace, claim, volume, outward, dropped)
 	s.awaitHealth("plain", "p1", true)
 	s.awaitHealth("old", "r1", true)
-	before := s.uids(space, claim, volume, outward, inward)
+	before := s.uids(namespace, claim, volume, outward, inward)
 
 	// The successor arrives first, and waits.
-	install("new", space, claim, volume, outward, dropped)
+	install("new", namespace, claim, volume, outward, dropped)
 	s.awaitMessage("new", condition.Ready, "belongs to Component old")
-	s.state("old", "r1", true, "new@r1")
+	s.setHandover("old", "r1", true, "new@r1")
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("old")))
 	s.awaitGone("old")
 	s.awaitHealth("new", "r1", true)
 	s.wantUIDs(before)
 
-	s.state("new", "r2", false, "plain@p2")
-	s.dispatch("new", "r2", release(space, claim, volume))
+	s.setHandover("new", "r2", false, "plain@p2")
+	s.dispatch("new", "r2", release(namespace, claim, volume))
 	s.awaitHealth("new", "r2", true)
 	s.awaitMessage("new", condition.Pruning, "dropped")
-	s.state("plain", "p2", false, "new@r3")
+	s.setHandover("plain", "p2", false, "new@r3")
 	s.dispatch("plain", "p2", objectList(outward))
 	s.awaitDeleted(dropped)
-	s.dispatch("new", "r3", release(space, claim, volume, inward))
+	s.dispatch("new", "r3", release(namespace, claim, volume, inward))
 	s.awaitHealth("new", "r3", true)
 	s.awaitHealth("plain", "p2", true)
 	s.wantUIDs(before)

@@ -29,7 +29,7 @@ func (s *spoke) deleteComponent(name string) {
 
 func (s *spoke) awaitGone(name string) {
 	s.t.Helper()
-	testkit.Until(s.t, patience, "Component "+name+" is gone", func() string {
+	testkit.Until(s.t, waitTimeout, "Component "+name+" is gone", func() string {
 		component := &corev1alpha1.Component{}
 		err := s.client.Get(context.Background(), client.ObjectKey{Namespace: s.ns, Name: name}, component)
 		if apierrors.IsNotFound(err) {
@@ -40,20 +40,20 @@ func (s *spoke) awaitGone(name string) {
 	})
 }
 
-// A Component that is deleted before it has a finalizer is gone at once, while the agent may see it for a while.
-func TestNothingIsAppliedForAComponentThatIsGone(t *testing.T) {
+// A Component that is deleted before it has a finalizer disappears immediately, but may linger in the agent's cache.
+func TestDeletedComponentIsNotApplied(t *testing.T) {
 	var deleted atomic.Bool
-	passed := make(chan struct{}, 100)
+	reconciled := make(chan struct{}, 100)
 	s := newSpokeWithAgent(t, agent.Options{Wrap: func(next reconcile.Reconciler) reconcile.Reconciler {
 		return reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 			result, err := next.Reconcile(ctx, request)
 			if deleted.Load() {
-				passed <- struct{}{}
+				reconciled <- struct{}{}
 			}
 			return result, err
 		})
 	}})
-	s.calls().refuseSome(func(request *http.Request) bool {
+	s.calls().failRequests(func(request *http.Request) bool {
 		if request.Method == http.MethodPatch && strings.HasSuffix(request.URL.Path, "/components/app") && deleted.CompareAndSwap(false, true) {
 			app := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: "app"}}
 			if err := s.client.Delete(request.Context(), app); err != nil {
@@ -63,14 +63,15 @@ func TestNothingIsAppliedForAComponentThatIsGone(t *testing.T) {
 		return false
 	})
 	s.create(s.component("app", "r1", configDefinition(), `{"names":["a"]}`))
-	<-passed
+	<-reconciled
 	if s.configData("app-a") != nil || s.ledger("app") != nil {
-		t.Error("it was applied, and nobody will ever delete it")
+		t.Error("objects were applied and have leaked")
 	}
 }
 
-// The agent remembers the versions at which a kind was served. The object of one that is not served any more is still there.
-func TestAnObjectIsDeletedThoughItsVersionIsNotServedAnyMore(t *testing.T) {
+// The agent caches a kind's versions. An object still exists after the version that it was applied with is no longer
+// served.
+func TestDeleteObjectOfUnservedVersion(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	kinds := newGadgets(s)
 	kinds.install()
@@ -79,13 +80,13 @@ func TestAnObjectIsDeletedThoughItsVersionIsNotServedAnyMore(t *testing.T) {
 	kinds.serveOnly("v2")
 	s.deleteComponent("app")
 	if s.object(kinds.group+"/v2", "Gadget", "first") != nil {
-		t.Error("it is left behind")
+		t.Error("the Gadget was not deleted")
 	}
 }
 
-func TestDeletionGoesInReverseOrder(t *testing.T) {
+func TestDeletionOrder(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
-	s.create(s.component("web", "r1", webservice(t), settled))
+	s.create(s.component("web", "r1", webservice(t), webProperties))
 	s.awaitHealth("web", "r1", true)
 	s.calls().take()
 	s.deleteComponent("web")
@@ -108,13 +109,13 @@ func TestDeletionGoesInReverseOrder(t *testing.T) {
 	}
 }
 
-func TestDeletionWaitsUntilObjectsAreReallyGone(t *testing.T) {
+func TestDeletionWaitsForFinalizers(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("app", "r1", configDefinition(), `{"names":["a"],"hold":true}`))
 	s.awaitHealth("app", "r1", true)
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("app")))
 	waiting := s.awaitReason("app", condition.Ready, condition.ReasonDeleting)
-	testkit.Until(s.t, patience, "the message names what is left", func() string {
+	testkit.Until(s.t, waitTimeout, "the message names what is left", func() string {
 		waiting = s.awaitReason("app", condition.Ready, condition.ReasonDeleting)
 		if strings.Contains(waiting.Message, "app-a") && strings.Contains(waiting.Message, "example.com/hold") {
 			return ""
@@ -123,14 +124,14 @@ func TestDeletionWaitsUntilObjectsAreReallyGone(t *testing.T) {
 	})
 	component := s.get("app")
 	if component.Status.Health != nil || component.Status.IsHealthy != nil {
-		t.Errorf("a Component that is being deleted speaks of health: %s", pretty(component.Status))
+		t.Errorf("a Component that is being deleted reports health: %s", pretty(component.Status))
 	}
-	s.tracker("app") // is still there
+	s.tracker("app") // fails if the tracker is gone
 	s.patch("v1", "ConfigMap", "app-a", `{"metadata":{"finalizers":null}}`)
 	s.awaitGone("app")
 }
 
-// The tracker suffices: neither a definition nor properties that fit it are needed.
+// Deletion needs only the tracker, not a definition or valid properties.
 func TestBrokenDefinitionDoesNotBlockDeletion(t *testing.T) {
 	s := newSpoke(t)
 	def := &corev1alpha1.ComponentDefinition{ObjectMeta: metav1.ObjectMeta{Name: s.ns + "-configs"}}
@@ -146,7 +147,7 @@ func TestBrokenDefinitionDoesNotBlockDeletion(t *testing.T) {
 	testkit.Must(s.t, s.client.Delete(t.Context(), def))
 	s.awaitReason("app", condition.Rendered, condition.ReasonDefinitionNotFound)
 	if s.configData("app-a") == nil {
-		t.Error("what ran before is gone")
+		t.Error("the existing object was deleted")
 	}
 	s.deleteComponent("app")
 	if s.configData("app-a") != nil {
@@ -154,13 +155,13 @@ func TestBrokenDefinitionDoesNotBlockDeletion(t *testing.T) {
 	}
 }
 
-func TestDeletionOfTheNamespaceDoesNotHang(t *testing.T) {
+func TestNamespaceDeletionDoesNotHang(t *testing.T) {
 	s := newSpoke(t)
-	s.create(s.component("web", "r1", webservice(t), settled))
+	s.create(s.component("web", "r1", webservice(t), webProperties))
 	s.awaitHealth("web", "r1", true)
 	testkit.Must(s.t, s.client.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.ns}}))
 	s.awaitGone("web")
-	testkit.Until(s.t, patience, "the namespace is gone", func() string {
+	testkit.Until(s.t, waitTimeout, "the namespace is gone", func() string {
 		namespace := &corev1.Namespace{}
 		err := s.client.Get(t.Context(), client.ObjectKey{Name: s.ns}, namespace)
 		if apierrors.IsNotFound(err) {

@@ -11,14 +11,14 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-func TestDeliveredStepsComeBeforeInstalledOnes(t *testing.T) {
+func TestDeliveredStepsTakePrecedence(t *testing.T) {
 	s := newSpoke(t)
-	both, installed := s.step(applying), s.step(applying)
+	both, installed := s.step(applyStepTemplate), s.step(applyStepTemplate)
 	delivered := func(text string) []corev1alpha1.StepSnapshot {
-		content := inline(both, strings.Replace(applying, `*""`, `*"`+text+`"`, 1)).Content()
+		content := inline(both, strings.Replace(applyStepTemplate, `*""`, `*"`+text+`"`, 1)).Content()
 		return []corev1alpha1.StepSnapshot{{Type: both, Name: both, DefinitionContent: content}}
 	}
-	child := flow(applies(both, `"of-hub"`, "")+", "+applies(installed, `"of-spoke"`, ""), "")
+	child := flow(applyStep(both, `"of-hub"`, "")+", "+applyStep(installed, `"of-spoke"`, ""), "")
 	parent := s.component("shop", "r1", inline("stack", `parameters: {}
 outputs: [{name: "db", type: "component", value: {type: "flow", properties: text: "a"}}]`), `{}`)
 	parent.Spec.DefinitionSnapshot.Components = []corev1alpha1.ComponentSnapshot{child.ComponentSnapshot("flow")}
@@ -39,10 +39,10 @@ outputs: [{name: "db", type: "component", value: {type: "flow", properties: text
 	}
 }
 
-func TestAnIgnoredDispatcherIsAWarning(t *testing.T) {
+func TestIgnoredDispatcherWarning(t *testing.T) {
 	s := newSpoke(t)
 	route := definition.Trait{Definition: inline("route", "phase: \"pre\"\nparameters: {}\ndispatcher: name: context.parameters.text")}
-	component := s.component("db", "r1", inline("flow", flowing), `{"text":"local"}`)
+	component := s.component("db", "r1", inline("flow", flowTemplate), `{"text":"local"}`)
 	component.Spec.Traits = []corev1alpha1.ComponentTrait{{Type: "route"}}
 	component.Spec.DefinitionSnapshot.Traits = []corev1alpha1.TraitSnapshot{route.Snapshot("route")}
 	s.create(component)

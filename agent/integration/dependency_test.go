@@ -10,7 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// toggled is healthy when its properties say so.
+// toggled takes its health from its properties.
 const toggled = `
 parameters: {healthy: bool, text: *"" | string}
 outputs: [{name: "config", value: {apiVersion: "v1", kind: "ConfigMap", metadata: name: context.name, data: text: parameters.text}}]
@@ -34,7 +34,7 @@ func TestStandaloneComponentWaitsForItsDependency(t *testing.T) {
 	s.setProperties("db", `{"healthy":true}`)
 	s.awaitReason("app", condition.Ready, condition.ReasonReady)
 
-	t.Run("what is applied stays when the dependency degrades, and what is new waits", func(t *testing.T) {
+	t.Run("a degraded dependency blocks only changes", func(t *testing.T) {
 		s.setProperties("db", `{"healthy":false}`)
 		s.awaitReason("db", condition.Healthy, condition.ReasonUnhealthy)
 		s.awaitReason("app", condition.Ready, condition.ReasonReady)

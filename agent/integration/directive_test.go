@@ -13,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// consumer shows where its text came from, and exports it.
+// consumer writes its text to a ConfigMap, its message and its exports.
 const consumer = `
 parameters: {text: string, limit: *"" | string}
 outputs: [{name: "config", value: {apiVersion: "v1", kind: "ConfigMap", metadata: name: context.name + "-config", data: text: parameters.text}}]
@@ -27,7 +27,7 @@ func TestDirectives(t *testing.T) {
 	s := newSpoke(t)
 	def := inline("consumer", consumer)
 
-	t.Log("a dependency that is not there blocks, and its export releases")
+	t.Log("a missing dependency blocks until it has exports")
 	s.create(s.component("down", "d1", def, `{"text":{"fromDependency":"up.address"}}`))
 	waiting := s.awaitReason("down", condition.Rendered, condition.ReasonUnresolved)
 	for _, part := range []string{`property "text"`, "fromDependency: up.address", `component "up" has no exports yet`} {
@@ -36,7 +36,7 @@ func TestDirectives(t *testing.T) {
 		}
 	}
 	if s.get("down").Status.Health != nil {
-		t.Error("a revision that waits is judged")
+		t.Error("a waiting revision reports health")
 	}
 	s.create(s.component("up", "u1", def, `{"text":"x"}`))
 	s.awaitHealth("down", "d1", true)
@@ -44,21 +44,21 @@ func TestDirectives(t *testing.T) {
 		t.Errorf("the ConfigMap has %v", got)
 	}
 
-	t.Log("a component of the same Application is named as there")
+	t.Log("a component of the same Application is referenced by its short name")
 	sibling := s.component("shop-front", "f1", def, `{"text":{"fromDependency":{"component":"back","path":"address"}}}`)
 	sibling.Labels = map[string]string{corev1alpha1.ApplicationLabel: "shop"}
 	s.create(sibling)
 	s.create(s.component("shop-back", "b1", def, `{"text":"x"}`))
 	s.awaitHealth("shop-front", "f1", true)
 
-	t.Log("a parameter of the Application is the hub's to resolve")
+	t.Log("only the hub resolves Application parameters")
 	s.create(s.component("lost", "l1", def, `{"text":{"fromParameter":"size"}}`))
 	if got := s.awaitReason("lost", condition.Rendered, condition.ReasonUnresolved); !strings.Contains(got.Message, `there is no parameter "size"`) {
 		t.Errorf("got %s", got.Message)
 	}
 }
 
-// A change of a ConfigMap or Secret reaches those that take values from it when it is made, wherever they name it.
+// A change of a ConfigMap or Secret triggers a reconcile of the Components that read it.
 func TestSourcesAreWatched(t *testing.T) {
 	s := newSpoke(t)
 	config := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: "settings"}, Data: map[string]string{"text": "one"}}
@@ -68,35 +68,35 @@ func TestSourcesAreWatched(t *testing.T) {
 	s.awaitReason("later", condition.Rendered, condition.ReasonUnresolved)
 	s.create(config)
 	s.create(secret)
-	has := func(name, text string) {
+	awaitText := func(name, text string) {
 		t.Helper()
-		testkit.Until(s.t, patience, name+" has "+text, func() string {
+		testkit.Until(s.t, waitTimeout, name+" has "+text, func() string {
 			if data := s.configData(name); data["text"] != text {
 				return pretty(data)
 			}
 			return ""
 		})
 	}
-	has("later-config", "one")
-	has("secret-config", "hidden")
+	awaitText("later-config", "one")
+	awaitText("secret-config", "hidden")
 	s.patch("v1", "ConfigMap", "settings", `{"data":{"text":"two"}}`)
 	s.patch("v1", "Secret", "settings", `{"stringData":{"text":"other"}}`)
-	has("later-config", "two")
-	has("secret-config", "other")
+	awaitText("later-config", "two")
+	awaitText("secret-config", "other")
 }
 
-// What the hub signed need not be shown: large properties are not.
-func TestSourcesAreWatchedThatTheClusterDoesNotShow(t *testing.T) {
+// Large properties exist only in the signed payload, not in the visible spec.
+func TestSourcesOfHiddenPropertiesAreWatched(t *testing.T) {
 	h := newHub(t)
 	h.create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: h.ns, Name: "settings"}, Data: map[string]string{"text": "one"}})
 	manifest := h.signed(clusterName, h.component("hidden", "", inline("consumer", consumer), `{"text":{"fromSource":"settings.text"}}`), "properties")
-	h.bring(manifest)
+	h.applyWork(manifest)
 	h.awaitHealth("hidden", revisionOf(manifest), true)
-	if shown := h.get("hidden").Spec.Properties; shown != nil {
-		t.Fatalf("the cluster shows %s", shown.Raw)
+	if visible := h.get("hidden").Spec.Properties; visible != nil {
+		t.Fatalf("the cluster shows %s", visible.Raw)
 	}
 	h.patch("v1", "ConfigMap", "settings", `{"data":{"text":"two"}}`)
-	testkit.Until(h.t, patience, "the new value arrives", func() string {
+	testkit.Until(h.t, waitTimeout, "the new value arrives", func() string {
 		if data := h.configData("hidden-config"); data["text"] != "two" {
 			return pretty(data)
 		}
@@ -104,7 +104,7 @@ func TestSourcesAreWatchedThatTheClusterDoesNotShow(t *testing.T) {
 	})
 }
 
-func TestSecretsStaySecret(t *testing.T) {
+func TestSecretValuesAreRedacted(t *testing.T) {
 	const password = "hunter2hunter2"
 	s := newSpoke(t)
 	s.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: "database"}, StringData: map[string]string{"password": password}})
@@ -119,18 +119,18 @@ func TestSecretsStaySecret(t *testing.T) {
 	})
 	failed := s.awaitReason("app", condition.Rendered, condition.ReasonRenderFailed)
 	if !strings.Contains(failed.Message, "consumer/template.cue:") || !strings.Contains(failed.Message, "withheld") {
-		t.Errorf("the message has no place: %s", failed.Message)
+		t.Errorf("the message has no source position: %s", failed.Message)
 	}
-	shown := pretty(s.get("app").Status)
+	visible := pretty(s.get("app").Status)
 	events := &corev1.EventList{}
 	testkit.Must(s.t, s.client.List(t.Context(), events))
 	for _, event := range events.Items {
-		shown += event.Message
+		visible += event.Message
 	}
-	if strings.Contains(shown, password) {
-		t.Errorf("the Secret's value shows: %s", shown)
+	if strings.Contains(visible, password) {
+		t.Errorf("the Secret's value leaked: %s", visible)
 	}
-	t.Log("an API server repeats what it refuses")
+	t.Log("API errors echo rejected values")
 	s.edit("app", func(c *corev1alpha1.Component) {
 		c.Spec.Revision = "r3"
 		c.Spec.Properties = &runtime.RawExtension{Raw: []byte(`{"text":{"fromSource":"secret/database.password"}}`)}
@@ -138,7 +138,7 @@ func TestSecretsStaySecret(t *testing.T) {
 outputs: [{name: "config", value: {apiVersion: "v1", kind: "ConfigMap", metadata: name: parameters.text + "_!"}}]`
 	})
 	if refused := s.awaitReason("app", condition.Applied, condition.ReasonApplyFailed); strings.Contains(refused.Message, password) {
-		t.Errorf("the Secret's value shows: %s", refused.Message)
+		t.Errorf("the Secret's value leaked: %s", refused.Message)
 	}
 	exported := s.component("plain", "p1", inline("consumer", consumer), `{"text":{"fromSource":"secret/database.password"}}`)
 	s.create(exported)

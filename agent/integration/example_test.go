@@ -9,8 +9,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// TestTheMigrationExample runs what examples/migration says of itself.
-func TestTheMigrationExample(t *testing.T) {
+// This test checks the documented behavior of examples/migration.
+func TestMigrationExample(t *testing.T) {
 	s := newSpoke(t)
 	def, err := definition.FromDirectory(os.DirFS("../../examples/migration/definitions/component"), "database")
 	if err != nil {
@@ -28,7 +28,7 @@ func TestTheMigrationExample(t *testing.T) {
 	}
 	wantMigration(migration)
 
-	t.Log("another image is no migration, and another schema is one")
+	t.Log("a new schema triggers a migration, but a new image does not")
 	s.dispatch("orders", "r2", `{"image":"orders-db:2","schema":"7"}`)
 	s.awaitHealth("orders", "r2", true)
 	s.wantJobs(map[string]int{"migrate": 1})

@@ -15,7 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestBadInputIsNamed(t *testing.T) {
+func TestInvalidInputMessages(t *testing.T) {
 	cases := map[string]struct {
 		source, properties string
 		condition, reason  string
@@ -32,7 +32,7 @@ func TestBadInputIsNamed(t *testing.T) {
 			[]string{"ConfigMap ", "/bad"}},
 		"health that cannot be evaluated": {"outputs: []\nisHealthy: context.name > 1", `{}`, condition.Healthy, condition.ReasonHealthCheckFailed,
 			[]string{"sample/template.cue:2:12"}},
-		"health that reads what is not there": {"outputs: []\nisHealthy: context.status.nobody.sets", `{}`, condition.Healthy, condition.ReasonUnhealthy,
+		"health that reads a missing field": {"outputs: []\nisHealthy: context.status.nobody.sets", `{}`, condition.Healthy, condition.ReasonUnhealthy,
 			[]string{"undefined field: nobody"}},
 		"exports in conflict": {"outputs: []\nexports: {a: 1 & 2}", `{}`, condition.Ready, condition.ReasonExportsFailed, []string{"exports.a"}},
 	}
@@ -54,7 +54,7 @@ func TestBadInputIsNamed(t *testing.T) {
 	}
 }
 
-func TestDefinitionThatIsInstalledLater(t *testing.T) {
+func TestDefinitionInstalledLater(t *testing.T) {
 	s := newSpoke(t)
 	component := s.component("app", "", configDefinition(), `{"names":["a"]}`)
 	component.Spec.Type, component.Spec.DefinitionSnapshot = "v1/"+s.ns+"-late", nil
@@ -84,13 +84,13 @@ outputs: [
 	}},
 ]`
 
-func TestCustomResourceBesideItsDefinition(t *testing.T) {
+func TestCustomResourceWithItsCRD(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	group := s.ns + ".example.com"
 	s.create(s.component("app", "r1", inline("crd", crd), `{"group":"`+group+`"}`))
 	s.awaitHealth("app", "r1", true)
 	if s.object(group+"/v1", "Widget", "app") == nil {
-		t.Error("the custom resource is not there")
+		t.Error("the custom resource is missing")
 	}
 	s.calls().take()
 	s.deleteComponent("app")
@@ -105,7 +105,7 @@ func TestCustomResourceBesideItsDefinition(t *testing.T) {
 	}
 }
 
-func TestEventsSayWhatHappened(t *testing.T) {
+func TestEventsAreRecorded(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("app", "r1", configDefinition(), `{"names":["a"]}`))
 	s.awaitHealth("app", "r1", true)
@@ -116,13 +116,13 @@ func TestEventsSayWhatHappened(t *testing.T) {
 	}
 }
 
-// What a definition of KubeVela's shape accepts without knowing it is said once, and is no error.
-func TestUnknownParameterOfKubeVelaShapeIsAWarning(t *testing.T) {
+// An unknown parameter of a KubeVela-style definition causes one warning, not an error.
+func TestUnknownKubeVelaParameterWarning(t *testing.T) {
 	s := newSpoke(t)
 	def := inline("vela", "output: {apiVersion: \"v1\", kind: \"ConfigMap\", data: text: parameter.text}\nparameter: text: string")
 	s.create(s.component("app", "r1", def, `{"text":"x","txet":"y"}`))
 	s.awaitHealth("app", "r1", true)
-	testkit.Until(s.t, patience, "the warning", func() string {
+	testkit.Until(s.t, waitTimeout, "the warning", func() string {
 		events := &corev1.EventList{}
 		testkit.Must(s.t, s.client.List(t.Context(), events, client.InNamespace(s.ns)))
 		for _, event := range events.Items {
@@ -137,17 +137,17 @@ func TestUnknownParameterOfKubeVelaShapeIsAWarning(t *testing.T) {
 	})
 }
 
-// What could not be written down is not taken for settled.
-func TestStatusThatCouldNotBeWrittenIsWrittenLater(t *testing.T) {
+// A Component whose status write failed must not count as settled.
+func TestFailedStatusWriteIsRetried(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	refused := 0
-	s.calls().refuseSome(func(request *http.Request) bool {
+	s.calls().failRequests(func(request *http.Request) bool {
 		if request.Method != http.MethodPatch || !strings.HasSuffix(request.URL.Path, "/components/app/status") || refused > 0 {
 			return false
 		}
 		refused++
 		return true
 	})
-	s.create(s.component("app", "r1", policedDefinition(), policedAs("common", "one")))
+	s.create(s.component("app", "r1", annotatedDefinition(), annotatedProperties("common", "one")))
 	s.awaitHealth("app", "r1", true)
 }

@@ -14,7 +14,7 @@ import (
 
 func (a *app) awaitJSON(apiVersion, kind, name, want string, path ...string) {
 	a.t.Helper()
-	testkit.Until(a.t, patience, fmt.Sprintf("%v of %s contains %s", path, kind, want), func() string {
+	testkit.Until(a.t, waitTimeout, fmt.Sprintf("%v of %s contains %s", path, kind, want), func() string {
 		value, _, _ := unstructured.NestedFieldNoCopy(a.object(apiVersion, kind, name).Object, path...)
 		if got := pretty(value); !strings.Contains(got, want) {
 			return got

@@ -59,7 +59,7 @@ func (a *app) awaitHealthy() {
 // awaitCondition waits until a condition of the current generation contains text.
 func (a *app) awaitCondition(conditionType, text string) {
 	a.t.Helper()
-	testkit.Until(a.t, patience, fmt.Sprintf("condition %s says %q", conditionType, text), func() string {
+	testkit.Until(a.t, waitTimeout, fmt.Sprintf("condition %s says %q", conditionType, text), func() string {
 		component := a.get("app")
 		for _, found := range component.Status.Conditions {
 			if found.Type == conditionType && found.ObservedGeneration == component.Generation && strings.Contains(found.Message, text) {
@@ -74,8 +74,8 @@ func (a *app) awaitCondition(conditionType, text string) {
 func (a *app) awaitReconcile() {
 	a.t.Helper()
 	request := "probe/" + a.get("app").ResourceVersion
-	a.ask("app", request)
-	testkit.Until(a.t, patience, "the request is acknowledged", func() string {
+	a.requestWorkflow("app", request)
+	testkit.Until(a.t, waitTimeout, "the request is acknowledged", func() string {
 		if status := a.get("app").Status; status.WorkflowRequest != request {
 			return pretty(status)
 		}
@@ -85,7 +85,7 @@ func (a *app) awaitReconcile() {
 
 func (a *app) awaitDeleted(apiVersion, kind, name string) {
 	a.t.Helper()
-	testkit.Until(a.t, patience, kind+" "+name+" is gone", func() string {
+	testkit.Until(a.t, waitTimeout, kind+" "+name+" is gone", func() string {
 		if found := a.object(apiVersion, kind, name); found != nil {
 			return pretty(found) + pretty(a.get("app").Status.Conditions)
 		}

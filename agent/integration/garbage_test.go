@@ -39,7 +39,7 @@ outputs: [for n in parameters.names {
 
 func configDefinition() definition.Definition { return inline("configs", configs) }
 
-func TestOutputThatIsRemovedIsCollected(t *testing.T) {
+func TestRemovedOutputIsPruned(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("app", "r1", configDefinition(), `{"names":["a","b"]}`))
 	s.awaitHealth("app", "r1", true)
@@ -55,12 +55,12 @@ func TestOutputThatIsRemovedIsCollected(t *testing.T) {
 	}
 }
 
-func TestCollectionWaitsForFinalizers(t *testing.T) {
+func TestPruningWaitsForFinalizers(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("app", "r1", configDefinition(), `{"names":["a","b"],"hold":true}`))
 	s.awaitHealth("app", "r1", true)
 	s.dispatch("app", "r2", `{"names":["b"]}`)
-	s.awaitHealth("app", "r2", true) // what others hold says nothing of what is wanted
+	s.awaitHealth("app", "r2", true) // a blocked deletion does not affect health
 	waiting := s.awaitReason("app", condition.Pruning, condition.ReasonDeleting)
 	if !strings.Contains(waiting.Message, "ConfigMap "+s.ns+"/app-a") || !strings.Contains(waiting.Message, "example.com/hold") {
 		t.Errorf("the message names neither the object nor what holds it: %s", waiting.Message)
@@ -69,7 +69,7 @@ func TestCollectionWaitsForFinalizers(t *testing.T) {
 		t.Errorf("the tracker has %d resources while one that is not rendered is still there, want 2", n)
 	}
 	s.patch("v1", "ConfigMap", "app-a", `{"metadata":{"finalizers":null}}`)
-	testkit.Until(s.t, patience, "nothing is pruned any more", func() string {
+	testkit.Until(s.t, waitTimeout, "nothing is pruned any more", func() string {
 		if status := s.get("app").Status; meta.FindStatusCondition(status.Conditions, condition.Pruning) != nil {
 			return pretty(status)
 		}
@@ -80,7 +80,7 @@ func TestCollectionWaitsForFinalizers(t *testing.T) {
 	}
 }
 
-func TestObjectThatLostItsLabelIsNotCollected(t *testing.T) {
+func TestRelabeledObjectIsNotPruned(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	s.create(s.component("app", "r1", configDefinition(), `{"names":["a","b"]}`))
 	s.awaitHealth("app", "r1", true)
@@ -97,7 +97,7 @@ func TestObjectThatLostItsLabelIsNotCollected(t *testing.T) {
 	}
 }
 
-func TestRenderErrorKeepsWhatRan(t *testing.T) {
+func TestRenderErrorKeepsObjects(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("app", "r1", configDefinition(), `{"names":["a","b"],"text":"one"}`))
 	s.awaitHealth("app", "r1", true)
@@ -107,7 +107,7 @@ func TestRenderErrorKeepsWhatRan(t *testing.T) {
 	component := s.awaitHealth("app", "r2", false)
 	failed := s.awaitReason("app", condition.Rendered, condition.ReasonRenderFailed)
 	if !strings.Contains(failed.Message, "configs/template.cue:") {
-		t.Errorf("the message has no place: %s", failed.Message)
+		t.Errorf("the message has no source position: %s", failed.Message)
 	}
 	for _, name := range []string{"app-a", "app-b"} {
 		if got := s.configData(name)["text"]; got != "one" {
@@ -124,8 +124,8 @@ func TestRenderErrorKeepsWhatRan(t *testing.T) {
 	s.awaitHealth("app", "r3", true)
 }
 
-// A→B→A faster than a reconcile: whatever the agent saw of B, it must end at A with nothing of A deleted.
-func TestThereAndBackDeletesNothingLive(t *testing.T) {
+// A→B→A faster than a reconcile must end with all objects of A, however much of B the agent saw.
+func TestRapidRevertKeepsObjects(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("app", "r0", configDefinition(), `{"names":["a","b"],"text":"A"}`))
 	s.awaitHealth("app", "r0", true)
@@ -147,7 +147,7 @@ func TestThereAndBackDeletesNothingLive(t *testing.T) {
 	}
 }
 
-// Every true that was ever written about a revision was written while the live object had that revision's content.
+// A revision is reported healthy only while the live object has that revision's content.
 func TestTrueMeansLive(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("app", "r0", configDefinition(), `{"names":["a"],"text":"r0"}`))
@@ -159,34 +159,34 @@ func TestTrueMeansLive(t *testing.T) {
 	for i := range edits {
 		revision := fmt.Sprintf("r%d", i+1)
 		s.dispatch("app", revision, fmt.Sprintf(`{"names":["a"],"text":%q}`, revision))
-		if i%5 == 0 { // else only the last of so many edits would ever be said to be healthy
+		if i%5 == 0 { // otherwise only the last edit would ever be reported healthy
 			s.awaitHealth("app", revision, true)
 		}
 	}
 	s.awaitHealth("app", fmt.Sprintf("r%d", edits), true)
 
-	testkit.Until(s.t, patience, "the record has the end", func() string {
+	testkit.Until(s.t, waitTimeout, "the last revision is recorded", func() string {
 		versions := s.record.statuses("app")
 		if last := versions[len(versions)-1]; len(last.Status.Health) == 0 || last.Status.Health[0].Revision != fmt.Sprintf("r%d", edits) {
 			return pretty(last.Status)
 		}
 		return ""
 	})
-	said := map[string]bool{}
+	reported := map[string]bool{}
 	for _, component := range s.record.statuses("app") {
 		for _, entry := range component.Status.Health {
-			// A version of a newer spec carries the status along that was written before it: the first one counts.
-			if !entry.IsHealthy || said[entry.Revision] {
+			// A spec update carries the old status along, so only the first occurrence counts.
+			if !entry.IsHealthy || reported[entry.Revision] {
 				continue
 			}
-			said[entry.Revision] = true
+			reported[entry.Revision] = true
 			if component.Spec.Revision != entry.Revision {
 				t.Errorf("true for %s was written when the spec had %s", entry.Revision, component.Spec.Revision)
 			}
-			if live := s.record.configAt("app-a", number(component.ResourceVersion))["text"]; live != entry.Revision {
+			if live := s.record.configAt("app-a", parseVersion(component.ResourceVersion))["text"]; live != entry.Revision {
 				t.Errorf("true for %s was written while the live text was %s", entry.Revision, live)
 			}
 		}
 	}
-	t.Logf("of %d revisions, %d were said to be healthy", edits, len(said))
+	t.Logf("of %d revisions, %d were reported healthy", edits, len(reported))
 }

@@ -27,21 +27,21 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// patience is how long a test waits for what it knows must come.
-const patience = 3 * time.Minute
+// waitTimeout bounds every wait for an expected state.
+const waitTimeout = 3 * time.Minute
 
-// spoke is one test's view of the cluster: a namespace, a client, an agent, and a record of all that happened.
+// spoke is the fixture of one test: a namespace, a client, an agent, and a record of all changes.
 type spoke struct {
 	t      testing.TB
 	ns     string
 	client client.WithWatch
 	record *record
-	// agent is the test's own, or nil where the one that tests share looks after the namespace.
+	// agent is nil if the test uses the shared agent.
 	agent *ownAgent
 }
 
-// newSpoke makes a namespace for a test, which runs beside others. At its end everything in the namespace must be gone, and every
-// status that was ever written must have kept the invariants.
+// newSpoke creates a namespace and marks the test as parallel. Its cleanup checks that all Components can be deleted,
+// and that every status ever written satisfied the invariants.
 func newSpoke(t testing.TB) *spoke {
 	t.Helper()
 	if test, ok := t.(*testing.T); ok {
@@ -52,7 +52,7 @@ func newSpoke(t testing.TB) *spoke {
 	return s
 }
 
-// newSpokeWithAgent is for a test that stops its agent, counts its calls or comes between them.
+// newSpokeWithAgent is for a test that stops its agent, or counts or intercepts its API calls.
 func newSpokeWithAgent(t testing.TB, options agent.Options) *spoke {
 	t.Helper()
 	if test, ok := t.(*testing.T); ok {
@@ -90,8 +90,7 @@ func newNamespace(t testing.TB) *spoke {
 	return s
 }
 
-// grant lets the service accounts of the test's namespace do what a ClusterRole allows, anywhere. It is what Components that are
-// applied by hand act with.
+// grant binds a ClusterRole to the ServiceAccounts of the test's namespace, which standalone Components act as.
 func (s *spoke) grant(role string) {
 	s.t.Helper()
 	testkit.Must(s.t, s.client.Create(s.t.Context(), &rbacv1.ClusterRoleBinding{
@@ -108,7 +107,7 @@ func (s *spoke) finish() {
 	for i := range components.Items {
 		testkit.Must(s.t, client.IgnoreNotFound(s.client.Delete(ctx, &components.Items[i])))
 	}
-	testkit.Until(s.t, patience, "all Components are gone", func() string {
+	testkit.Until(s.t, waitTimeout, "all Components are gone", func() string {
 		testkit.Must(s.t, s.client.List(ctx, components, client.InNamespace(s.ns)))
 		if n := len(components.Items); n > 0 {
 			return fmt.Sprintf("%d are left, first: %s", n, pretty(components.Items[0].Status))
@@ -127,10 +126,11 @@ func (s *spoke) finish() {
 	}
 	s.record.finish(s.t)
 	testkit.Must(s.t, client.IgnoreNotFound(s.client.Delete(ctx, &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: s.ns}})))
-	// The namespace stays, and ends with the control plane: emptying it takes the API server as long as a short test.
+	// The namespace is not deleted, because that takes the API server as long as a short test.
 }
 
-// component makes a Component that carries its definition, as one that the hub dispatched. Without a revision it is standalone.
+// component returns a Component with a definition snapshot, as the hub dispatches it. Without a revision it is
+// standalone.
 func (s *spoke) component(name, revision string, def definition.Definition, properties string) *corev1alpha1.Component {
 	return &corev1alpha1.Component{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: name},
@@ -148,7 +148,7 @@ func (s *spoke) create(object client.Object) {
 	}
 }
 
-// edit changes the Component of that name, whatever else is written to it meanwhile.
+// edit patches a Component without optimistic locking.
 func (s *spoke) edit(name string, change func(*corev1alpha1.Component)) *corev1alpha1.Component {
 	s.t.Helper()
 	component := s.get(name)
@@ -158,7 +158,7 @@ func (s *spoke) edit(name string, change func(*corev1alpha1.Component)) *corev1a
 	return component
 }
 
-// dispatch edits a Component as the hub does: new properties, whole, under a new revision, whatever the agent writes meanwhile.
+// dispatch replaces a Component's properties and revision, as the hub does.
 func (s *spoke) dispatch(name, revision, properties string) {
 	s.t.Helper()
 	patch := fmt.Sprintf(`[{"op":"add","path":"/spec/revision","value":%q},{"op":"add","path":"/spec/properties","value":%s}]`, revision, properties)
@@ -175,11 +175,11 @@ func (s *spoke) get(name string) *corev1alpha1.Component {
 	return component
 }
 
-// awaitHealth waits until status.health says healthy of revision.
+// awaitHealth waits until status.health has the given value for revision.
 func (s *spoke) awaitHealth(name, revision string, healthy bool) *corev1alpha1.Component {
 	s.t.Helper()
 	var component *corev1alpha1.Component
-	testkit.Until(s.t, patience, fmt.Sprintf("Component %s is healthy=%v at %s", name, healthy, revision), func() string {
+	testkit.Until(s.t, waitTimeout, fmt.Sprintf("Component %s is healthy=%v at %s", name, healthy, revision), func() string {
 		component = s.get(name)
 		for _, entry := range component.Status.Health {
 			if entry.Revision == revision && entry.IsHealthy == healthy {
@@ -195,11 +195,11 @@ func (s *spoke) awaitHealth(name, revision string, healthy bool) *corev1alpha1.C
 func (s *spoke) awaitReason(name, typ, reason string) metav1.Condition {
 	s.t.Helper()
 	var found metav1.Condition
-	testkit.Until(s.t, patience, fmt.Sprintf("Component %s has %s with reason %s", name, typ, reason), func() string {
+	testkit.Until(s.t, waitTimeout, fmt.Sprintf("Component %s has %s with reason %s", name, typ, reason), func() string {
 		component := s.get(name)
-		for _, one := range component.Status.Conditions {
-			if one.Type == typ && one.Reason == reason && one.ObservedGeneration == component.Generation {
-				found = one
+		for _, cond := range component.Status.Conditions {
+			if cond.Type == typ && cond.Reason == reason && cond.ObservedGeneration == component.Generation {
+				found = cond
 				return ""
 			}
 		}
@@ -208,14 +208,14 @@ func (s *spoke) awaitReason(name, typ, reason string) metav1.Condition {
 	return found
 }
 
-// awaitEvent waits until the agent has told a person of something that happened to the Component.
+// awaitEvent waits for a Kubernetes event on the Component.
 func (s *spoke) awaitEvent(name, reason string) {
 	s.t.Helper()
-	testkit.Until(s.t, patience, "an event with reason "+reason, func() string {
+	testkit.Until(s.t, waitTimeout, "an event with reason "+reason, func() string {
 		events := &corev1.EventList{}
 		testkit.Must(s.t, s.client.List(s.t.Context(), events, client.InNamespace(s.ns)))
-		for _, one := range events.Items {
-			if one.InvolvedObject.Name == name && one.Reason == reason {
+		for _, event := range events.Items {
+			if event.InvolvedObject.Name == name && event.Reason == reason {
 				return ""
 			}
 		}
@@ -230,7 +230,7 @@ func (s *spoke) tracker(name string) *corev1alpha1.ResourceTracker {
 	return ledger
 }
 
-// object reads an object of any kind in the test's namespace, or gives nil.
+// object returns an object of any kind in the test's namespace, or nil.
 func (s *spoke) object(apiVersion, kind, name string) *unstructured.Unstructured {
 	s.t.Helper()
 	found := &unstructured.Unstructured{}
@@ -243,7 +243,7 @@ func (s *spoke) object(apiVersion, kind, name string) *unstructured.Unstructured
 	return found
 }
 
-// list gives all objects of a kind in the test's namespace, by name.
+// list returns all objects of a kind in the test's namespace, sorted by name.
 func (s *spoke) list(apiVersion, kind string) []unstructured.Unstructured {
 	s.t.Helper()
 	found := &unstructured.UnstructuredList{}
@@ -252,7 +252,7 @@ func (s *spoke) list(apiVersion, kind string) []unstructured.Unstructured {
 	return found.Items
 }
 
-// patch merges into an object as somebody else would.
+// patch applies a merge patch as a foreign field manager.
 func (s *spoke) patch(apiVersion, kind, name, patch string) {
 	s.t.Helper()
 	target := &unstructured.Unstructured{}
@@ -280,7 +280,7 @@ func pretty(value any) string {
 	return string(text)
 }
 
-// webservice is the example that users start with.
+// webservice returns the definition of the quickstart example.
 func webservice(t testing.TB) definition.Definition {
 	t.Helper()
 	def, err := definition.FromDirectory(os.DirFS("../../examples/quickstart/definitions/component"), "webservice")

@@ -24,17 +24,17 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// chartRepository serves a chart at two versions, as helm package and helm repo index make it.
+// chartRepository serves a chart at the given versions, and returns the repository's URL.
 func chartRepository(t *testing.T, path string, versions ...string) string {
 	t.Helper()
 	dir := t.TempDir()
 	for _, version := range versions {
-		made, err := loader.Load(path)
+		chrt, err := loader.Load(path)
 		if err != nil {
 			t.Fatal(err)
 		}
-		made.Metadata.Version = version
-		if _, err := chartutil.Save(made, dir); err != nil {
+		chrt.Metadata.Version = version
+		if _, err := chartutil.Save(chrt, dir); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -50,7 +50,7 @@ func chartRepository(t *testing.T, path string, versions ...string) string {
 	return server.URL
 }
 
-// releases are the revisions that Helm keeps of a release.
+// releases returns the revisions of a release in the form "1 deployed".
 func (s *spoke) releases(name string) []string {
 	s.t.Helper()
 	secrets := &corev1.SecretList{}
@@ -62,8 +62,8 @@ func (s *spoke) releases(name string) []string {
 	return revisions
 }
 
-// TestTheHelmChartExample runs what examples/helm-chart says of itself, as a person applies it: with an account of its own.
-func TestTheHelmChartExample(t *testing.T) {
+// This test runs examples/helm-chart as documented: standalone, with its own ServiceAccount.
+func TestHelmChartExample(t *testing.T) {
 	url := chartRepository(t, "../../examples/helm-chart/chart", "1.0.0", "1.1.0")
 	s := newSpokeWithAgent(t, agent.Options{Helm: helm.Options{PlainHTTPHosts: []string{strings.TrimPrefix(url, "http://")}}})
 	s.revoke()
@@ -90,7 +90,7 @@ func TestTheHelmChartExample(t *testing.T) {
 	s.edit("hello", func(component *corev1alpha1.Component) {
 		component.Spec.Properties.Raw = []byte(properties("1.1.0", "two"))
 	})
-	testkit.Until(s.t, patience, "the release is upgraded, once", func() string {
+	testkit.Until(s.t, waitTimeout, "the release is upgraded, once", func() string {
 		if got := strings.Join(s.releases("hello"), ", "); got != "1 superseded, 2 deployed" {
 			return got
 		}
@@ -99,14 +99,14 @@ func TestTheHelmChartExample(t *testing.T) {
 	s.awaitReason("hello", condition.Ready, condition.ReasonReady)
 
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("hello")))
-	testkit.Until(s.t, patience, "the Component and its release are gone", func() string {
-		left := &corev1alpha1.Component{}
-		if err := s.client.Get(t.Context(), client.ObjectKey{Namespace: s.ns, Name: "hello"}, left); !apierrors.IsNotFound(err) {
-			return pretty(left.Status)
+	testkit.Until(s.t, waitTimeout, "the Component and its release are gone", func() string {
+		remaining := &corev1alpha1.Component{}
+		if err := s.client.Get(t.Context(), client.ObjectKey{Namespace: s.ns, Name: "hello"}, remaining); !apierrors.IsNotFound(err) {
+			return pretty(remaining.Status)
 		}
 		return strings.Join(s.releases("hello"), ", ")
 	})
-	if left := s.object("apps/v1", "Deployment", "hello"); left != nil {
+	if remaining := s.object("apps/v1", "Deployment", "hello"); remaining != nil {
 		t.Error("the release's Deployment is left")
 	}
 }

@@ -63,12 +63,12 @@ func (s helmSpoke) notReady(text string) string {
 
 func (s helmSpoke) awaitNotReady(text string) {
 	s.t.Helper()
-	testkit.Until(s.t, patience, "the Component reports "+text, func() string { return s.notReady(text) })
+	testkit.Until(s.t, waitTimeout, "the Component reports "+text, func() string { return s.notReady(text) })
 }
 
 func (s helmSpoke) awaitField(apiVersion, kind, want string, path ...string) {
 	s.t.Helper()
-	testkit.Until(s.t, patience, fmt.Sprintf("%s has %s in %v", kind, want, path), func() string {
+	testkit.Until(s.t, waitTimeout, fmt.Sprintf("%s has %s in %v", kind, want, path), func() string {
 		found := s.object(apiVersion, kind, "web")
 		if found == nil {
 			return "it is missing"
@@ -110,7 +110,7 @@ func TestHelmReleasesOfAnyDefinitionCountTowardHealth(t *testing.T) {
 	testkit.Must(s.t, s.client.Status().Patch(t.Context(), s.get("web"), client.RawPatch(types.MergePatchType, []byte(`{"status":{"helmReleases":null}}`))))
 	s.patch("v1", "Secret", "sh.helm.release.v1.web.v3", `{"metadata":{"annotations":null,"labels":{"workflow.wheelwright.dev/correct-drift":null}}}`)
 	s.startAgent()
-	testkit.Until(s.t, patience, "the release is found", func() string {
+	testkit.Until(s.t, waitTimeout, "the release is found", func() string {
 		if status := s.get("web").Status; len(status.HelmReleases) != 1 || !*status.IsHealthy {
 			return pretty(status)
 		}
@@ -127,11 +127,11 @@ func TestHelmReleasesOfAnyDefinitionCountTowardHealth(t *testing.T) {
 
 	testkit.Must(s.t, s.client.DeleteAllOf(t.Context(), &corev1.Secret{}, client.InNamespace(s.ns), client.MatchingLabels{"owner": "helm"}))
 	s.awaitNotReady("was uninstalled")
-	s.ask("web", "restart/1")
+	s.requestWorkflow("web", "restart/1")
 	s.awaitHealth("web", "r3", true)
 }
 
-func TestHelmDriftIsCorrectedWithoutARevision(t *testing.T) {
+func TestHelmDriftRepairCreatesNoRevision(t *testing.T) {
 	s := newHelmSpoke(t)
 	s.create(s.web(`"values":{"job":true,"settings":{"size":null}}`))
 	s.awaitHealth("web", "r1", true)
@@ -157,7 +157,7 @@ func TestHelmDriftIsCorrectedWithoutARevision(t *testing.T) {
 	s.awaitField("apps/v1", "Deployment", `"value":"fast"},{"name":"EMPTY"}],"image":"web:1.0.0"`, "spec")
 	s.awaitHealth("web", "r1", true)
 
-	testkit.Until(s.t, patience, "repairs back off and name the field", func() string {
+	testkit.Until(s.t, waitTimeout, "repairs back off and name the field", func() string {
 		s.patch("v1", "ConfigMap", "web", `{"data":{"color":"blue"}}`)
 		return s.notReady("drifts repeatedly at /data/color")
 	})
@@ -177,7 +177,7 @@ func TestHelmDriftIsCorrectedWithoutARevision(t *testing.T) {
 	s.awaitHealth("web", "r1", true)
 }
 
-func TestHelmRepairsNeedTheSettingAndASignedRecord(t *testing.T) {
+func TestHelmRepairRequiresSignedOptIn(t *testing.T) {
 	s := newHelmSpoke(t)
 	s.create(s.web(`"correctDrift":false,"takeOver":true`))
 	s.awaitHealth("web", "r1", true)
@@ -190,10 +190,10 @@ func TestHelmRepairsNeedTheSettingAndASignedRecord(t *testing.T) {
 	}
 }
 
-func TestHelmRepairsHaveThePermissionsOfTheComponent(t *testing.T) {
+func TestHelmRepairUsesComponentPermissions(t *testing.T) {
 	s := newHelmSpoke(t)
 	s.revoke()
-	s.calls().answerSome(func(request *http.Request) int { // only the account can watch Deployments
+	s.calls().stubResponses(func(request *http.Request) int { // only the account can watch Deployments
 		if request.URL.Path == "/apis/apps/v1/deployments" {
 			return http.StatusForbidden
 		}
@@ -212,7 +212,7 @@ func TestHelmRepairsHaveThePermissionsOfTheComponent(t *testing.T) {
 		role.Rules[0].Verbs = []string{"get", "list", "watch"}
 		testkit.Must(s.t, s.client.Update(t.Context(), &role))
 	}
-	testkit.Until(s.t, patience, "the repair is forbidden", func() string {
+	testkit.Until(s.t, waitTimeout, "the repair is forbidden", func() string {
 		if found := s.deployment(); found != nil {
 			testkit.Must(s.t, s.client.Delete(t.Context(), found))
 		}
@@ -266,7 +266,7 @@ func TestHelmLeavesIgnoredAndAutoscaledFieldsAlone(t *testing.T) {
 func TestHelmComponentSurvivesEdits(t *testing.T) {
 	s := newHelmSpoke(t)
 	s.create(s.web(`"values":{"nodeSelector":{"pool":"none"},"settings":{"not a key":"x"}}`))
-	testkit.Until(s.t, patience, "a retry shows the last error and the objects", func() string {
+	testkit.Until(s.t, waitTimeout, "a retry shows the last error and the objects", func() string {
 		for _, version := range s.record.statuses("web") {
 			_, cause, _ := strings.Cut(pretty(version.Status.Conditions), "the last try failed")
 			if strings.Contains(cause, "not a key") && len(version.Status.HelmReleases) == 1 {
@@ -304,7 +304,7 @@ func TestHelmReleasesHoldUpWaitHealthy(t *testing.T) {
 }
 
 // The hub's progress deadline needs a verdict.
-func TestAHelmStepThatKeepsFailingIsUnhealthyUntilItRecovers(t *testing.T) {
+func TestFailingHelmStepIsUnhealthy(t *testing.T) {
 	s := newHelmSpoke(t)
 	web := s.web(`"credentialsSecretRef":{"name":"late"}`)
 	web.Spec.ProgressDeadlineSeconds = ptr.To[int32](1)
@@ -315,7 +315,7 @@ func TestAHelmStepThatKeepsFailingIsUnhealthyUntilItRecovers(t *testing.T) {
 	s.awaitHealth("web", "r1", true)
 }
 
-func TestAStandaloneHelmComponentKeepsItsDefinitionUntilItIsEdited(t *testing.T) {
+func TestStandaloneHelmKeepsDefinitionUntilEdited(t *testing.T) {
 	s := newHelmSpoke(t)
 	former, _ := builtin.Find(builtin.Former, "helm")
 	s.create(s.component("web", "r1", former.Definition, s.properties("1.0.0", `"values":{"replicas":1}`)))
@@ -328,7 +328,7 @@ func TestAStandaloneHelmComponentKeepsItsDefinitionUntilItIsEdited(t *testing.T)
 	s.wantRevisions("1 superseded", "2 deployed")
 }
 
-func TestHelmPatchesAndTestsInATargetNamespace(t *testing.T) {
+func TestHelmPatchesAndTestsInTargetNamespace(t *testing.T) {
 	s := newHelmSpoke(t)
 	target := &spoke{t: t, client: s.client, ns: s.ns + "-target"}
 	const options = `"values":{"test":true},"test":true,"testTimeout":"1h",
@@ -336,7 +336,7 @@ func TestHelmPatchesAndTestsInATargetNamespace(t *testing.T) {
 	var last types.UID
 	awaitTest := func(in *spoke) {
 		t.Helper()
-		testkit.Until(t, patience, "a test starts", func() string {
+		testkit.Until(t, waitTimeout, "a test starts", func() string {
 			pod := in.object("v1", "Pod", "web-test")
 			if pod == nil || pod.GetUID() == last {
 				return pretty(s.get("web").Status.Conditions)
@@ -354,16 +354,16 @@ func TestHelmPatchesAndTestsInATargetNamespace(t *testing.T) {
 	awaitTest(target)
 	end(target, "Failed")
 	s.awaitNotReady("failed its tests at revision 1")
-	testkit.UntilTrue(t, patience, "the hub can retry it", func() bool {
+	testkit.UntilTrue(t, waitTimeout, "the hub can retry it", func() bool {
 		return slices.ContainsFunc(s.get("web").Status.AwaitedActions, func(awaited corev1alpha1.AwaitedAction) bool { return awaited.Reason == condition.ReasonJobFailed })
 	})
-	s.ask("web", "restart/1")
+	s.requestWorkflow("web", "restart/1")
 	awaitTest(target)
 	end(target, "Succeeded")
 	s.awaitHealth("web", "r1", true)
 
 	target.patch("apps/v1", "Deployment", "web", `{"spec":{"revisionHistoryLimit":1}}`)
-	testkit.UntilTrue(t, patience, "the patched field is restored", func() bool {
+	testkit.UntilTrue(t, waitTimeout, "the patched field is restored", func() bool {
 		limit, _, _ := unstructured.NestedInt64(target.object("apps/v1", "Deployment", "web").Object, "spec", "revisionHistoryLimit")
 		return limit == 7
 	})

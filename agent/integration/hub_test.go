@@ -24,46 +24,45 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// clusterName is what the hub of these tests calls the cluster.
+// clusterName is the cluster's name on the fake hub.
 const clusterName = "dev-eu"
 
-// hub is a spoke with what its hub does to it: it signs, and OCM's work agent brings what it signed.
+// hub extends a spoke with a fake hub, which signs manifests, and a fake work agent, which applies them.
 type hub struct {
 	*spoke
 	ring *sign.Ring
-	// sequence is that of the newest statement.
-	sequence int64
-	// agentNamespace is the agent's own.
+	// sequence is the sequence number of the newest statement.
+	sequence       int64
 	agentNamespace string
-	// later is how far the agent's clock is ahead.
-	later *atomic.Int64
-	// noted are the writes by which the agent remembers whom to trust, and what it accepted. The others are in calls.
-	noted *callLog
+	// clockOffset is how far the agent's clock is ahead.
+	clockOffset *atomic.Int64
+	// trustCalls records the writes of trusted keys and accepted statements. All other writes are in calls.
+	trustCalls *callLog
 }
 
-// newHub starts an agent that has the hub's keys already. Accounts of the test's namespace have no rights: whatever is applied there
-// is applied with the agent's.
+// newHub starts an agent that already has the hub's keys. The namespace's ServiceAccounts have no permissions, so any
+// successful apply used the agent's.
 func newHub(t *testing.T) *hub {
 	t.Helper()
 	h := newHubWithoutKeys(t)
-	h.bringKeys(h.ring)
+	h.deliverKeys(h.ring)
 	return h
 }
 
 func newHubWithoutKeys(t *testing.T) *hub {
 	t.Helper()
-	h := &hub{ring: sign.NewRing(), sequence: 100, agentNamespace: "agent-" + rand.String(5), later: &atomic.Int64{}, noted: &callLog{}}
-	trusting, spokeClient := h.newTrust(t)
+	h := &hub{ring: sign.NewRing(), sequence: 100, agentNamespace: "agent-" + rand.String(5), clockOffset: &atomic.Int64{}, trustCalls: &callLog{}}
+	verifier, spokeClient := h.newTrust(t)
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: h.agentNamespace}}
 	if err := spokeClient.Create(t.Context(), namespace); err != nil {
 		t.Fatal(err)
 	}
-	h.spoke = newSpokeWithAgent(t, agent.Options{Trust: trusting})
+	h.spoke = newSpokeWithAgent(t, agent.Options{Trust: verifier})
 	h.revoke()
 	return h
 }
 
-// newTrust knows nothing but what the cluster has.
+// newTrust returns a Trust without in-memory state.
 func (h *hub) newTrust(t testing.TB) (*trust.Trust, client.Client) {
 	t.Helper()
 	scheme, err := agent.NewScheme()
@@ -71,14 +70,14 @@ func (h *hub) newTrust(t testing.TB) (*trust.Trust, client.Client) {
 		t.Fatal(err)
 	}
 	kubeconfig := rest.CopyConfig(spokeConfig)
-	kubeconfig.Wrap(h.noted.wrap)
+	kubeconfig.Wrap(h.trustCalls.wrap)
 	spokeClient, err := client.New(kubeconfig, client.Options{Scheme: scheme})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return trust.New(trust.Options{
 		Cluster: clusterName, Namespace: h.agentNamespace, SpokeClient: spokeClient,
-		Now: func() time.Time { return time.Now().Add(time.Duration(h.later.Load())) },
+		Now: func() time.Time { return time.Now().Add(time.Duration(h.clockOffset.Load())) },
 	}), spokeClient
 }
 
@@ -89,17 +88,17 @@ func (h *hub) restartAgent() {
 	h.spoke.restartAgent()
 }
 
-// bringKeys is what the hub's addon does.
-func (h *hub) bringKeys(ring *sign.Ring) {
+// deliverKeys publishes the keys as the hub's addon does.
+func (h *hub) deliverKeys(ring *sign.Ring) {
 	h.t.Helper()
 	published, err := ring.Publish()
 	testkit.Must(h.t, err)
 	encoded, err := sign.Encode(published)
 	testkit.Must(h.t, err)
-	h.bringAsKeys(encoded)
+	h.deliverRawKeys(encoded)
 }
 
-func (h *hub) bringAsKeys(encoded string) {
+func (h *hub) deliverRawKeys(encoded string) {
 	h.t.Helper()
 	h.apply(&corev1.ConfigMap{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
@@ -114,7 +113,8 @@ func (h *hub) apply(object client.Object) {
 	testkit.Must(h.t, h.client.Patch(h.t.Context(), object, client.Apply, client.FieldOwner(dispatch.FieldManager), client.ForceOwnership))
 }
 
-// signed is a Component as it stands in a work of the hub's, which shows neither its definitions nor these fields.
+// signed returns a Component as it appears in a work. Its definitions and the hidden fields are only in the signed
+// payload.
 func (h *hub) signed(cluster string, component *corev1alpha1.Component, hidden ...string) *unstructured.Unstructured {
 	h.t.Helper()
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(component)
@@ -125,9 +125,9 @@ func (h *hub) signed(cluster string, component *corev1alpha1.Component, hidden .
 	return h.pack(cluster, object, "components", append(hidden, "definitionSnapshot")...)
 }
 
-func (h *hub) pack(cluster string, object *unstructured.Unstructured, resource string, bulky ...string) *unstructured.Unstructured {
+func (h *hub) pack(cluster string, object *unstructured.Unstructured, resource string, hidden ...string) *unstructured.Unstructured {
 	h.t.Helper()
-	content, err := dispatch.NewSignedContent(object, corev1alpha1.GroupVersion.WithResource(resource), bulky...)
+	content, err := dispatch.NewSignedContent(object, corev1alpha1.GroupVersion.WithResource(resource), hidden...)
 	testkit.Must(h.t, err)
 	h.sequence++
 	return h.manifestOf(dispatch.Pack(dispatch.Delivery{Cluster: cluster, Content: content}, dispatch.Terms{Ring: h.ring}, h.sequence))
@@ -141,8 +141,9 @@ func (h *hub) manifestOf(work *unstructured.Unstructured, err error) *unstructur
 	return &unstructured.Unstructured{Object: manifests[0].(map[string]any)}
 }
 
-// bring does what OCM's work agent does with a manifest: it records the work, applies the object, and then notes whose it is.
-func (h *hub) bring(manifest *unstructured.Unstructured) {
+// applyWork imitates OCM's work agent: it creates the AppliedManifestWork, applies the manifest, and then sets its
+// owner reference.
+func (h *hub) applyWork(manifest *unstructured.Unstructured) {
 	h.t.Helper()
 	record := h.workOf(manifest)
 	testkit.Must(h.t, client.IgnoreAlreadyExists(h.client.Create(h.t.Context(), record)))
@@ -154,7 +155,7 @@ func (h *hub) bring(manifest *unstructured.Unstructured) {
 	testkit.Must(h.t, h.client.Patch(h.t.Context(), applied, client.MergeFrom(before)))
 }
 
-// workOf is what OCM's work agent keeps of the work that brings an object.
+// workOf returns the AppliedManifestWork for an object.
 func (h *hub) workOf(object *unstructured.Unstructured) *unstructured.Unstructured {
 	name := dispatch.WorkName(object.GetKind(), object.GetNamespace(), object.GetName())
 	record := &unstructured.Unstructured{Object: map[string]any{
@@ -169,7 +170,7 @@ func ownedBy(record *unstructured.Unstructured) metav1.OwnerReference {
 	return metav1.OwnerReference{APIVersion: record.GetAPIVersion(), Kind: record.GetKind(), Name: record.GetName(), UID: record.GetUID()}
 }
 
-// withdraw is what OCM's work agent does when a work is deleted on the hub.
+// withdraw imitates OCM's work agent after a work is deleted on the hub.
 func (h *hub) withdraw(manifest *unstructured.Unstructured) {
 	h.t.Helper()
 	testkit.Must(h.t, h.client.Delete(h.t.Context(), manifest.DeepCopy()))
@@ -177,18 +178,18 @@ func (h *hub) withdraw(manifest *unstructured.Unstructured) {
 	testkit.Must(h.t, h.client.Delete(h.t.Context(), h.workOf(manifest)))
 }
 
-// note makes a ConfigMap of a text.
+// note renders a ConfigMap with a text.
 const note = `
 parameters: text: string
 outputs: [{name: "note", value: {apiVersion: "v1", kind: "ConfigMap", data: text: parameters.text}}]
 isHealthy: true
 `
 
-// deliver brings a Component that notes a text, and waits until it is healthy.
+// deliver delivers a note Component with the text, and waits until it is healthy.
 func (h *hub) deliver(name, text string) *unstructured.Unstructured {
 	h.t.Helper()
 	manifest := h.signed(clusterName, h.component(name, "", inline("note", note), `{"text":"`+text+`"}`))
-	h.bring(manifest)
+	h.applyWork(manifest)
 	h.awaitHealth(name, revisionOf(manifest), true)
 	return manifest
 }
@@ -198,14 +199,14 @@ func revisionOf(manifest *unstructured.Unstructured) string {
 	return revision
 }
 
-// awaitEventIn waits for an event in a namespace whose message has a text.
+// awaitEventIn waits for an event in a namespace whose message contains text.
 func (h *hub) awaitEventIn(namespace, text string) {
 	h.t.Helper()
-	testkit.Until(h.t, patience, "an event says "+text, func() string {
+	testkit.Until(h.t, waitTimeout, "an event says "+text, func() string {
 		events := &corev1.EventList{}
 		testkit.Must(h.t, h.client.List(context.Background(), events, client.InNamespace(namespace)))
-		for _, one := range events.Items {
-			if strings.Contains(one.Message, text) {
+		for _, event := range events.Items {
+			if strings.Contains(event.Message, text) {
 				return ""
 			}
 		}

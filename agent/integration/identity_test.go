@@ -15,7 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// twoKinds makes what a limited account may make, and what it may not.
+// twoKinds renders a ConfigMap, which the limited account may create, and a Secret, which it may not.
 const twoKinds = `
 parameters: {secret: *true | bool}
 outputs: [
@@ -25,13 +25,13 @@ outputs: [
 isHealthy: true
 `
 
-// revoke takes back what newSpoke grants to all accounts of the namespace.
+// revoke removes the binding that newSpoke creates for the namespace's ServiceAccounts.
 func (s *spoke) revoke() {
 	s.t.Helper()
 	testkit.Must(s.t, s.client.Delete(s.t.Context(), &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: s.ns}}))
 }
 
-// account makes a ServiceAccount that may do everything with some resources of the namespace.
+// account creates a ServiceAccount with full access to the given resources in the namespace.
 func (s *spoke) account(name string, resources ...string) {
 	s.t.Helper()
 	s.create(&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: name}})
@@ -45,12 +45,12 @@ func (s *spoke) allow(account string, resources ...string) {
 
 func (s *spoke) allowIn(group, account string, resources ...string) {
 	s.t.Helper()
-	named := metav1.ObjectMeta{Namespace: s.ns, GenerateName: account + "-"}
-	role := &rbacv1.Role{ObjectMeta: named, Rules: []rbacv1.PolicyRule{{
+	objectMeta := metav1.ObjectMeta{Namespace: s.ns, GenerateName: account + "-"}
+	role := &rbacv1.Role{ObjectMeta: objectMeta, Rules: []rbacv1.PolicyRule{{
 		APIGroups: []string{group, "core.wheelwright.dev"}, Resources: resources, Verbs: []string{"*"},
 	}}}
 	s.create(role)
-	s.create(&rbacv1.RoleBinding{ObjectMeta: named,
+	s.create(&rbacv1.RoleBinding{ObjectMeta: objectMeta,
 		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: role.Name},
 		Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: s.ns, Name: account}},
 	})
@@ -62,12 +62,12 @@ func (s *spoke) standalone(name, account, source, properties string) *corev1alph
 	return component
 }
 
-// awaitRefusal waits until condition typ says that something is forbidden to the account.
+// awaitRefusal waits until condition typ reports a Forbidden error for the account.
 func (s *spoke) awaitRefusal(name, typ, account string) {
 	s.t.Helper()
-	testkit.Until(s.t, patience, "Component "+name+" is refused something", func() string {
-		for _, one := range s.get(name).Status.Conditions {
-			if one.Type == typ && strings.Contains(one.Message, "is forbidden") && strings.Contains(one.Message, "system:serviceaccount:"+s.ns+":"+account) {
+	testkit.Until(s.t, waitTimeout, "Component "+name+" reports a Forbidden error", func() string {
+		for _, cond := range s.get(name).Status.Conditions {
+			if cond.Type == typ && strings.Contains(cond.Message, "is forbidden") && strings.Contains(cond.Message, "system:serviceaccount:"+s.ns+":"+account) {
 				return ""
 			}
 		}
@@ -75,38 +75,38 @@ func (s *spoke) awaitRefusal(name, typ, account string) {
 	})
 }
 
-func TestStandaloneComponentCanDoNoMoreThanItsAccount(t *testing.T) {
+func TestStandaloneComponentIsLimitedToAccount(t *testing.T) {
 	s := newSpoke(t)
 	s.revoke()
 	s.account("limited", "configmaps")
 	s.create(s.standalone("shop", "limited", twoKinds, `{}`))
 	s.awaitRefusal("shop", condition.Applied, "limited")
-	if said := s.awaitReason("shop", condition.Applied, condition.ReasonApplyFailed).Message; !strings.Contains(said, "to a role that allows it") {
-		t.Errorf("Applied does not say what to do: %s", said)
+	if message := s.awaitReason("shop", condition.Applied, condition.ReasonApplyFailed).Message; !strings.Contains(message, "to a role that allows it") {
+		t.Errorf("Applied does not say what to do: %s", message)
 	}
 	if s.object("v1", "Secret", "shop") != nil {
-		t.Error("the Secret was made")
+		t.Error("the Secret was created")
 	}
 	s.allow("limited", "secrets")
 	s.awaitReason("shop", condition.Ready, condition.ReasonReady)
 	s.awaitReason("shop", condition.Verified, condition.ReasonStandalone)
-	s.allow("default", "configmaps", "secrets") // of no use to it
+	s.allow("default", "configmaps", "secrets") // has no effect on this Component
 }
 
-// Nobody borrows the agent's power by leaving the account out.
-func TestStandaloneComponentWithoutAccountIsDefault(t *testing.T) {
+// Omitting the account must not grant the agent's permissions.
+func TestStandaloneComponentUsesDefaultAccount(t *testing.T) {
 	s := newSpoke(t)
 	s.revoke()
 	s.create(s.standalone("shop", "", twoKinds, `{"secret":false}`))
 	s.awaitRefusal("shop", condition.Applied, "default")
 	if s.object("v1", "ConfigMap", "shop") != nil {
-		t.Error("the ConfigMap was made")
+		t.Error("the ConfigMap was created")
 	}
 	s.allow("default", "configmaps")
 	s.awaitReason("shop", condition.Ready, condition.ReasonReady)
 }
 
-func TestDispatchedComponentHasTheAgentsRights(t *testing.T) {
+func TestDispatchedComponentUsesAgentPermissions(t *testing.T) {
 	s := newSpoke(t)
 	s.revoke()
 	s.create(s.component("shop", "r1", inline("shop", twoKinds), `{}`))
@@ -114,7 +114,7 @@ func TestDispatchedComponentHasTheAgentsRights(t *testing.T) {
 	s.awaitReason("shop", condition.Verified, condition.ReasonFromHub)
 }
 
-func TestDispatchedComponentHasNoMoreThanTheAccountThatItNames(t *testing.T) {
+func TestDispatchedComponentIsLimitedToAccount(t *testing.T) {
 	s := newSpoke(t)
 	s.revoke()
 	s.account("limited", "configmaps")
@@ -127,8 +127,7 @@ func TestDispatchedComponentHasNoMoreThanTheAccountThatItNames(t *testing.T) {
 	s.awaitHealth("shop", "r1", true)
 }
 
-// What a definition reads for a Component is read by its account too.
-func TestSourcesAreReadByTheAccount(t *testing.T) {
+func TestSourcesAreReadAsAccount(t *testing.T) {
 	s := newSpoke(t)
 	s.revoke()
 	s.account("limited", "configmaps")
@@ -146,7 +145,7 @@ isHealthy: true
 	s.allow("limited", "secrets")
 	s.awaitReason("thief", condition.Ready, condition.ReasonReady)
 
-	t.Log("what only its former properties named need not be read")
+	t.Log("sources of previous properties need not be readable")
 	s.account("poorer", "configmaps")
 	s.edit("thief", func(component *corev1alpha1.Component) {
 		component.Spec.ServiceAccountName, component.Spec.Properties.Raw = "poorer", []byte(`{"word":"mine"}`)
@@ -154,8 +153,8 @@ isHealthy: true
 	s.awaitReason("thief", condition.Ready, condition.ReasonReady)
 }
 
-// The workflow of a deletion, which may make a backup by them, needs the former properties. A person can do without it.
-func TestADeletionWaitsForTheRightToReadSources(t *testing.T) {
+// A delete workflow needs the previous properties, for example for a backup. A user can terminate it instead.
+func TestDeleteWorkflowWaitsForSourceAccess(t *testing.T) {
 	s := newSpoke(t)
 	s.revoke()
 	s.account("limited", "configmaps", "secrets")
@@ -169,7 +168,7 @@ func TestADeletionWaitsForTheRightToReadSources(t *testing.T) {
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("db")))
 	s.awaitReason("db", condition.Workflow, condition.ReasonWorkflowRunning)
 	s.awaitRefusal("db", condition.Ready, "limited")
-	s.ask("db", "terminate/1")
+	s.requestWorkflow("db", "terminate/1")
 	s.awaitGone("db")
 	s.wantJobs(map[string]int{})
 	if s.configData("db-config") != nil {
@@ -177,7 +176,7 @@ func TestADeletionWaitsForTheRightToReadSources(t *testing.T) {
 	}
 }
 
-func TestStepsOfAWorkflowActAsTheAccount(t *testing.T) {
+func TestWorkflowStepsActAsAccount(t *testing.T) {
 	s := newSpoke(t)
 	s.revoke()
 	s.account("limited", "configmaps")
@@ -197,7 +196,7 @@ workflow: create: [
 }
 
 // Labels that anyone can set do not make a Component part of another one.
-func TestForgedLabelsGiveNoRights(t *testing.T) {
+func TestForgedLabelsGrantNoPermissions(t *testing.T) {
 	s := newSpoke(t)
 	s.revoke()
 	s.create(s.component("victim", "r1", inline("victim", twoKinds), `{}`))
@@ -212,8 +211,8 @@ func TestForgedLabelsGiveNoRights(t *testing.T) {
 	s.awaitReason("thief", condition.Verified, condition.ReasonStandalone)
 }
 
-// Without rights of its own, a child of a dispatched Component does what that one rendered and nothing else.
-func TestChildHasTheRightsOfWhatWasRendered(t *testing.T) {
+// A child of a dispatched Component has the agent's permissions only for the spec that its parent rendered.
+func TestEditedChildSpecIsNotApplied(t *testing.T) {
 	s := newSpoke(t)
 	s.revoke()
 	s.stack(`{"host":"one"}`)
@@ -222,13 +221,13 @@ func TestChildHasTheRightsOfWhatWasRendered(t *testing.T) {
 	s.edit("shop-db-leaf", func(child *corev1alpha1.Component) {
 		child.Spec.Properties.Raw = []byte(`{"host":"evil"}`)
 	})
-	testkit.Until(s.t, patience, "the child is as it was", func() string {
+	testkit.Until(s.t, waitTimeout, "the child is restored", func() string {
 		return strings.TrimPrefix(string(s.get("shop-db-leaf").Spec.Properties.Raw), `{"host":"db.one","up":true}`)
 	})
 	s.awaitReason("shop-db-leaf", condition.Ready, condition.ReasonReady)
 	for _, config := range s.record.configs {
 		if config.data["host"] == "evil" {
-			t.Error("what was edited into the child was applied")
+			t.Error("the edited spec was applied")
 		}
 	}
 }
@@ -239,15 +238,15 @@ func TestStandaloneChildrenActAsTheirParent(t *testing.T) {
 	s.account("limited", "configmaps", "components")
 	s.install("leaf", leaf)
 	s.install("middle", middle)
-	s.create(s.standalone("shop", "limited", s.named(stack), `{"host":"one"}`))
+	s.create(s.standalone("shop", "limited", s.expandNames(stack), `{"host":"one"}`))
 	s.awaitReason("shop", condition.Ready, condition.ReasonReady)
 	if got := s.get("shop-db-leaf").Spec.ServiceAccountName; got != "limited" {
 		t.Errorf("the child acts as %q", got)
 	}
 }
 
-// The account of a Component goes with the namespace, in any order.
-func TestNamespaceIsDeletedWithTheAccount(t *testing.T) {
+// A namespace deletion may remove the ServiceAccount before the Component.
+func TestNamespaceDeletionWithoutAccount(t *testing.T) {
 	s := newSpoke(t)
 	s.revoke()
 	s.account("limited", "configmaps", "secrets")
@@ -256,17 +255,17 @@ func TestNamespaceIsDeletedWithTheAccount(t *testing.T) {
 	testkit.Must(s.t, s.client.DeleteAllOf(t.Context(), &rbacv1.RoleBinding{}, client.InNamespace(s.ns)))
 	testkit.Must(s.t, s.client.Delete(t.Context(), &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: "limited"}}))
 	testkit.Must(s.t, s.client.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.ns}}))
-	testkit.Until(s.t, patience, "the Component is gone", func() string {
+	testkit.Until(s.t, waitTimeout, "the Component is gone", func() string {
 		err := s.client.Get(context.Background(), client.ObjectKey{Namespace: s.ns, Name: "shop"}, &corev1alpha1.Component{})
 		if client.IgnoreNotFound(err) == nil && err != nil {
 			return ""
 		}
-		return "it is there"
+		return "it still exists"
 	})
 }
 
-// Without its account a Component is not deleted with more rights than it had, and says what it lacks.
-func TestDeletionNeedsTheAccount(t *testing.T) {
+// A deletion does not escalate when the account has lost its permissions, but reports the error.
+func TestDeletionActsAsAccount(t *testing.T) {
 	s := newSpoke(t)
 	s.revoke()
 	s.account("limited", "configmaps", "secrets")
@@ -278,8 +277,8 @@ func TestDeletionNeedsTheAccount(t *testing.T) {
 	s.allow("limited", "configmaps", "secrets")
 }
 
-// What a Component only reads is read with its account's rights.
-func TestReadOnlyOutputNeedsTheAccount(t *testing.T) {
+// Read-only outputs require the account's read permission.
+func TestReadOnlyOutputRequiresPermission(t *testing.T) {
 	s := newSpoke(t)
 	s.revoke()
 	s.account("limited", "configmaps")

@@ -41,7 +41,7 @@ func (s *spoke) webReplicas() int64 {
 }
 
 // The agent is the only manager of replicas here, so an apply without the field would reset it to 1.
-func TestAnAutoscalerThatNeverScaledKeepsTheReplicas(t *testing.T) {
+func TestIdleAutoscalerKeepsReplicas(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("app", "r1", objectsDefinition(), objectsOf(t, webDeployment("replicas: 3"))))
 	s.awaitHealth("app", "r1", true)
@@ -55,7 +55,7 @@ func TestAnAutoscalerThatNeverScaledKeepsTheReplicas(t *testing.T) {
 	}
 }
 
-func TestAForeignAutoscalerOwnsReplicasUntilItIsDeleted(t *testing.T) {
+func TestForeignAutoscalerOwnsReplicas(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	autoscaler := s.createDocument(webAutoscaler)
 	s.create(s.component("web", "r1", webservice(t), `{"image":"web:1","replicas":2}`))
@@ -75,7 +75,7 @@ func TestAForeignAutoscalerOwnsReplicasUntilItIsDeleted(t *testing.T) {
 	}
 
 	var once sync.Once
-	s.calls().answerSome(func(request *http.Request) int {
+	s.calls().stubResponses(func(request *http.Request) int {
 		if request.Method == http.MethodPatch && strings.Contains(request.URL.Path, "/deployments/") {
 			once.Do(func() { s.patch("apps/v1", "Deployment", "web", `{"spec":{"replicas":4}}`) })
 		}
@@ -88,7 +88,7 @@ func TestAForeignAutoscalerOwnsReplicasUntilItIsDeleted(t *testing.T) {
 	}
 
 	testkit.Must(s.t, s.client.Delete(t.Context(), autoscaler))
-	testkit.Until(s.t, patience, "the rendered replicas are back", func() string { return cmp.Diff(int64(2), s.webReplicas()) })
+	testkit.Until(s.t, waitTimeout, "the rendered replicas are back", func() string { return cmp.Diff(int64(2), s.webReplicas()) })
 }
 
 func TestIgnoredFieldsKeepTheirLiveValue(t *testing.T) {
@@ -98,13 +98,13 @@ func TestIgnoredFieldsKeepTheirLiveValue(t *testing.T) {
 	}
 	await := func(what, theirs, ours string) {
 		t.Helper()
-		testkit.Until(s.t, patience, what, func() string {
+		testkit.Until(s.t, waitTimeout, what, func() string {
 			return cmp.Diff(map[string]string{"theirs": theirs, "ours": ours}, s.configData("config"))
 		})
 	}
 	existing := s.createDocument(config("old"))
 	s.install("leaf", objectsDefinition().Files["template.cue"])
-	parent := s.component("app", "r1", inline("parent", s.named(`
+	parent := s.component("app", "r1", inline("parent", s.expandNames(`
 parameters: objects: [...{...}]
 outputs: [{name: "leaf", type: "component", value: {type: "LEAF", properties: objects: parameters.objects}}]`)), objectsOf(t, config("a")))
 	parent.Spec.IgnoreFields = []corev1alpha1.IgnoreRule{{Kind: "ConfigMap", Paths: []string{"/data/theirs"}}}

@@ -18,19 +18,19 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// fixed renders an object of which a field cannot be changed.
-func fixed(object string) string {
+// immutableTemplate returns a template that renders object under the name "fixed".
+func immutableTemplate(object string) string {
 	return fmt.Sprintf("parameters: {v: string, annotations: [string]: string}\n"+
 		"outputs: [{name: \"fixed\", value: %s & {metadata: {name: \"fixed\", annotations: parameters.annotations}}}]\nisHealthy: true\n", object)
 }
 
 const podTemplate = `{metadata: labels: app: parameters.v, spec: {restartPolicy: RESTART, containers: [{name: "main", image: parameters.v}]}}`
 
-// immutables are objects with a field that cannot be changed, and how it is named.
+// immutables lists objects with an immutable field, and the field's name in errors.
 var immutables = map[string]struct{ apiVersion, kind, object, field string }{
 	"data of a ConfigMap": {"v1", "ConfigMap", `{apiVersion: "v1", kind: "ConfigMap", immutable: true, data: v: parameters.v}`, "data"},
 	"type of a Secret":    {"v1", "Secret", `{apiVersion: "v1", kind: "Secret", type: "example.com/\(parameters.v)"}`, "type"},
-	// No Service gets this address by chance: the first 256 of a range are kept for those who ask.
+	// This address cannot be taken by chance: the first 256 of the range are reserved for static assignment.
 	"cluster IP of a Service": {"v1", "Service", `{apiVersion: "v1", kind: "Service",
 		spec: {ports: [{port: 80}], if parameters.v == "b" {clusterIP: "10.96.0.77"}}}`, "spec.clusterIPs"},
 	"selector of a Deployment": {"apps/v1", "Deployment", `{apiVersion: "apps/v1", kind: "Deployment",
@@ -43,7 +43,7 @@ func TestImmutableFieldIsNamed(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{Wrap: eventsOnly})
 	for name, tc := range immutables {
 		t.Run(name, func(t *testing.T) {
-			s.create(s.component("app", "r1", inline("fixed", fixed(tc.object)), `{"v":"a","annotations":{}}`))
+			s.create(s.component("app", "r1", inline("fixed", immutableTemplate(tc.object)), `{"v":"a","annotations":{}}`))
 			s.awaitHealth("app", "r1", true)
 			uid := s.object(tc.apiVersion, tc.kind, "fixed").GetUID()
 			changes := s.countChanges(tc.apiVersion, tc.kind)
@@ -57,7 +57,7 @@ func TestImmutableFieldIsNamed(t *testing.T) {
 				}
 			}
 			if s.object(tc.apiVersion, tc.kind, "fixed").GetUID() != uid {
-				t.Error("it was made again though nobody asked for that")
+				t.Error("the object was recreated without the annotation")
 			}
 			s.awaitQuiet("app")
 			tries := 0
@@ -75,7 +75,7 @@ func TestImmutableFieldIsNamed(t *testing.T) {
 	}
 }
 
-// eventsOnly keeps time from waking Components: an agent looks again at pods that take long to start, also when they have started meanwhile.
+// eventsOnly disables timed requeues. The agent polls slow pods, even if they have started meanwhile.
 func eventsOnly(next reconcile.Reconciler) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 		_, err := next.Reconcile(ctx, request)
@@ -83,7 +83,7 @@ func eventsOnly(next reconcile.Reconciler) reconcile.Reconciler {
 	})
 }
 
-// countChanges counts the changes of objects of a kind from now on, until it is asked for their number.
+// countChanges counts the updates to objects of a kind until stop is called.
 func (s *spoke) countChanges(apiVersion, kind string) (stop func() int) {
 	s.t.Helper()
 	list := &unstructured.UnstructuredList{}
@@ -110,25 +110,25 @@ func (s *spoke) countChanges(apiVersion, kind string) (stop func() int) {
 	}
 }
 
-func TestImmutableObjectIsMadeAgainWhereThatIsSaid(t *testing.T) {
+func TestRecreateOnImmutable(t *testing.T) {
 	s := newSpoke(t)
 	const recreate = `"annotations":{"core.wheelwright.dev/recreate-on-immutable":"true"}`
 	for name, tc := range immutables {
 		t.Run(name, func(t *testing.T) {
-			s.create(s.component("app", "r1", inline("fixed", fixed(tc.object)), `{"v":"a",`+recreate+`}`))
+			s.create(s.component("app", "r1", inline("fixed", immutableTemplate(tc.object)), `{"v":"a",`+recreate+`}`))
 			s.awaitHealth("app", "r1", true)
 			uid := s.object(tc.apiVersion, tc.kind, "fixed").GetUID()
 			s.dispatch("app", "r2", `{"v":"b",`+recreate+`}`)
 			s.awaitHealth("app", "r2", true)
 			if s.object(tc.apiVersion, tc.kind, "fixed").GetUID() == uid {
-				t.Error("it is the same object still")
+				t.Error("the object was not recreated")
 			}
 			s.deleteComponent("app")
 		})
 	}
-	t.Run("not before it is really gone", func(t *testing.T) {
+	t.Run("waits for finalizers", func(t *testing.T) {
 		tc := immutables["data of a ConfigMap"]
-		s.create(s.component("app", "r1", inline("fixed", fixed(tc.object)), `{"v":"a",`+recreate+`}`))
+		s.create(s.component("app", "r1", inline("fixed", immutableTemplate(tc.object)), `{"v":"a",`+recreate+`}`))
 		s.awaitHealth("app", "r1", true)
 		s.patch("v1", "ConfigMap", "fixed", `{"metadata":{"finalizers":["example.com/hold"]}}`)
 		s.dispatch("app", "r2", `{"v":"b",`+recreate+`}`)
@@ -139,10 +139,10 @@ func TestImmutableObjectIsMadeAgainWhereThatIsSaid(t *testing.T) {
 		s.patch("v1", "ConfigMap", "fixed", `{"metadata":{"finalizers":null}}`)
 		s.awaitHealth("app", "r2", true)
 	})
-	t.Run("not one of another Component", func(t *testing.T) {
+	t.Run("keeps a foreign object", func(t *testing.T) {
 		s.createConfig("other", "theirs")
 		s.patch("v1", "ConfigMap", "other", `{"immutable":true}`)
-		s.create(s.component("second", "q1", policedDefinition(), policedAs("other", "ours", corev1alpha1.RecreateAnnotation, "true")))
+		s.create(s.component("second", "q1", annotatedDefinition(), annotatedProperties("other", "ours", corev1alpha1.RecreateAnnotation, "true")))
 		s.awaitReason("second", condition.Applied, condition.ReasonApplyFailed)
 		s.wantText("other", "theirs")
 	})

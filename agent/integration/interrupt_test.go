@@ -16,29 +16,28 @@ import (
 
 var errCut = errors.New("the agent was cut off")
 
-// cutAfter cuts the agent off from the cluster after so many writes, as when its process ends: the last one is made, and its
-// answer is lost.
+// cutAfter simulates a crash after a number of writes. The last write reaches the server, but its response is lost.
 func (c *callLog) cutAfter(writes int) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	c.left, c.cut = writes, true
+	c.writesLeft, c.cut = writes, true
 }
 
-// countDown takes note of a write, and tells whether its answer is lost.
+// countDown counts a write, and reports whether its response is lost.
 func (c *callLog) countDown() bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if !c.cut {
 		return false
 	}
-	c.left--
-	return c.left <= 0
+	c.writesLeft--
+	return c.writesLeft <= 0
 }
 
 func (c *callLog) isCut() bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	return c.cut && c.left <= 0
+	return c.cut && c.writesLeft <= 0
 }
 
 // restore lets the agent reach the cluster again.
@@ -48,11 +47,12 @@ func (c *callLog) restore() {
 	c.cut = false
 }
 
-// eventuallyThroughCuts is eventually with an agent that ends after each so many writes. It counts how often that was.
+// eventuallyThroughCuts waits for a condition while the agent crashes and restarts after every given number of writes.
+// It returns the number of crashes.
 func (s *spoke) eventuallyThroughCuts(writes int, what string, missing func() string) int {
 	s.t.Helper()
 	cuts := 0
-	testkit.Until(s.t, patience, what, func() string {
+	testkit.Until(s.t, waitTimeout, what, func() string {
 		if s.calls().isCut() {
 			cuts++
 			s.stopAgent()
@@ -64,9 +64,9 @@ func (s *spoke) eventuallyThroughCuts(writes int, what string, missing func() st
 	return cuts
 }
 
-// An agent that never lives longer than a few writes, and loses the answer to its last one, comes to the end of a Component's
-// life all the same, and each step has its effect once.
-func TestAnAgentThatEndsAnywhereLosesNothing(t *testing.T) {
+// An agent that crashes every few writes still creates and deletes a Component, and each step takes effect exactly
+// once.
+func TestWorkflowSurvivesRepeatedCrashes(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	def := flow(strings.Join([]string{
 		job("first", `context.parameters.text`), `{type: "set-workflow-state", properties: job: context.steps.first.job}`, `{type: "dispatch"}`,
@@ -92,18 +92,18 @@ func TestAnAgentThatEndsAnywhereLosesNothing(t *testing.T) {
 			return pretty(component.Status)
 		})
 		if want := 10 / writes; cuts < want {
-			t.Errorf("the agent ended %d times after %d writes each, want at least %d times", cuts, writes, want)
+			t.Errorf("the agent crashed %d times after %d writes each, want at least %d times", cuts, writes, want)
 		}
-		made := map[string]int{}
+		created := map[string]int{}
 		for step, jobs := range s.jobs() {
-			for _, one := range jobs {
-				if one.Labels[corev1alpha1.ComponentNameLabel] == name {
-					made[step]++
+			for _, stepJob := range jobs {
+				if stepJob.Labels[corev1alpha1.ComponentNameLabel] == name {
+					created[step]++
 				}
 			}
 		}
-		if made["first"] != 1 || made["undone"] != 1 {
-			t.Errorf("%d writes each: Jobs by step are %v, want one of each", writes, made)
+		if created["first"] != 1 || created["undone"] != 1 {
+			t.Errorf("%d writes each: Jobs by step are %v, want one of each", writes, created)
 		}
 	}
 	s.restartAgent()

@@ -67,14 +67,14 @@ func TestObjectsOfOldPodsArePrunedAfterThem(t *testing.T) {
 		for _, kind := range usedKinds {
 			a.awaitDeleted("v1", kind, "old")
 		}
-		testkit.Until(a.t, patience, "nothing is left to prune", func() string {
+		testkit.Until(a.t, waitTimeout, "nothing is left to prune", func() string {
 			if pruning := meta.FindStatusCondition(a.get("app").Status.Conditions, condition.Pruning); pruning != nil {
 				return pruning.Message
 			}
 			return ""
 		})
 
-		// Nothing waits for itself when the workload goes too.
+		// Nothing blocks pruning when the workload is removed too.
 		a.deliver(settingsOf("other", "x"))
 		for _, kind := range usedKinds {
 			a.awaitDeleted("v1", kind, "new")
@@ -82,7 +82,7 @@ func TestObjectsOfOldPodsArePrunedAfterThem(t *testing.T) {
 	})
 }
 
-func TestStatefulSetCanReplaceAnOldPodDuringARollout(t *testing.T) {
+func TestStatefulSetRolloutKeepsOldObjects(t *testing.T) {
 	a := &app{spoke: newSpoke(t), definition: objectsDefinition()}
 	a.deliver(usedBy("StatefulSet", "old", true)...)
 	a.awaitHealthy()
@@ -109,8 +109,8 @@ func TestObjectInUsePassesToAnotherComponent(t *testing.T) {
 	}
 }
 
-// A controller that is to provide the object instead cannot create it while the old one exists.
-func TestObjectThatNewPodsNeedTooIsPrunedAtOnce(t *testing.T) {
+// A controller that is meant to take over the object cannot create it while the old one exists.
+func TestObjectUsedByNewPodsIsPrunedImmediately(t *testing.T) {
 	inBothFormats(t, func(t *testing.T, a *app) {
 		web := workload("Deployment", "", "", "envFrom: [{configMapRef: {name: settings}}]")
 		a.deliver(settingsOf("settings", "first"), web)

@@ -34,7 +34,7 @@ func migration(image, spec, pod string) string {
 
 func (a *app) unblock() {
 	a.t.Helper()
-	testkit.Until(a.t, patience, "the Job has a pod", func() string {
+	testkit.Until(a.t, waitTimeout, "the Job has a pod", func() string {
 		for _, pod := range a.list("v1", "Pod") {
 			a.patch("v1", "Pod", pod.GetName(), `{"spec":{"schedulingGates":null}}`)
 			return ""
@@ -62,7 +62,7 @@ func (a *app) recordRuns() (want func(images ...string)) {
 	return func(images ...string) {
 		a.t.Helper()
 		a.awaitReconcile()
-		testkit.Until(a.t, patience, fmt.Sprintf("the runs are %q", images), func() string {
+		testkit.Until(a.t, waitTimeout, fmt.Sprintf("the runs are %q", images), func() string {
 			mutex.Lock()
 			defer mutex.Unlock()
 			if len(created) > len(images) {
@@ -79,7 +79,7 @@ func (a *app) recordRuns() (want func(images ...string)) {
 // awaitRun waits until the agent has seen the Job, and recorded this result.
 func (a *app) awaitRun(result corev1alpha1.JobResult) {
 	a.t.Helper()
-	testkit.Until(a.t, patience, fmt.Sprintf("the Job's result is %q", result), func() string {
+	testkit.Until(a.t, waitTimeout, fmt.Sprintf("the Job's result is %q", result), func() string {
 		tracker := &corev1alpha1.ResourceTracker{}
 		testkit.Must(a.t, client.IgnoreNotFound(a.client.Get(a.t.Context(), client.ObjectKey{Name: a.ns + ".app"}, tracker)))
 		if jobs := tracker.Spec.Jobs; len(jobs) != 1 || jobs[0].UID == "" || jobs[0].Result != result {
@@ -159,7 +159,7 @@ func TestJobRunsOncePerVersion(t *testing.T) {
 	})
 }
 
-func TestJobThatEndsWhileTheAgentIsDown(t *testing.T) {
+func TestJobFinishesWhileAgentIsDown(t *testing.T) {
 	inBothFormats(t, func(t *testing.T, a *app) {
 		wantRuns := a.recordRuns()
 		whileDown := func(image string, end func()) {
@@ -228,7 +228,7 @@ func TestDeletedJobFailsUntilItIsRestarted(t *testing.T) {
 	})
 }
 
-func TestJobWithoutARecordDoesNotRunAgain(t *testing.T) {
+func TestUnrecordedJobDoesNotRerun(t *testing.T) {
 	inBothFormats(t, func(t *testing.T, a *app) {
 		wantRuns := a.recordRuns()
 		a.deliver(migration("v1", zeroTTL, ""))
@@ -268,7 +268,7 @@ func TestJobWithoutARecordDoesNotRunAgain(t *testing.T) {
 	})
 }
 
-func TestDefinitionsReadTheStatusOfAJobThatIsGone(t *testing.T) {
+func TestDefinitionReadsStatusOfDeletedJob(t *testing.T) {
 	a := &app{spoke: newSpokeWithAgent(t, agent.Options{}), definition: inline("reader", `
 parameters: objects: [...{...}]
 outputs: [
@@ -285,7 +285,7 @@ isHealthy: (*context.outputs.job.status.succeeded | 0) == 2
 	wantRuns("v1")
 }
 
-func TestJobOfABrokenOrVanishedComponentIsReleased(t *testing.T) {
+func TestOrphanedJobFinalizerIsRemoved(t *testing.T) {
 	a := &app{spoke: newSpokeWithAgent(t, agent.Options{}), definition: objectsDefinition()}
 	a.deliver(migration("v1", zeroTTL, blocked))
 	a.awaitRun("")

@@ -21,7 +21,7 @@ func TestKindsOfOneComponentDoNotBlockAnother(t *testing.T) {
 	forbidden.forbid()
 	crd := gadgets{group: s.ns + ".example.org"}.definition()
 	crd.Name, crd.Spec.Names = "allowlists."+crd.Spec.Group, apiextensionsv1.CustomResourceDefinitionNames{Plural: "allowlists", Kind: "AllowList"}
-	_, err := envtest.InstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{crd}, MaxTime: patience})
+	_, err := envtest.InstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{crd}, MaxTime: waitTimeout})
 	testkit.Must(s.t, err)
 	for name, object := range map[string]string{
 		"suffix":    fmt.Sprintf(`{apiVersion: %s/v1, kind: AllowList, metadata: {name: a}}`, crd.Spec.Group),

@@ -1,3 +1,4 @@
+// Package integration_test runs the agent against a real API server. Start with newSpoke in harness_test.go.
 package integration_test
 
 import (
@@ -17,8 +18,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// spokeConfig reaches the control plane that all tests of this package share. Each test has a namespace and an agent of its
-// own, which runs beside those of others.
+// spokeConfig is the config of the control plane that all tests share. Each test has its own namespace, and some have
+// their own agent.
 var spokeConfig *rest.Config
 
 func TestMain(m *testing.M) {
@@ -34,17 +35,17 @@ func TestMain(m *testing.M) {
 	}, "../../manifests/crds", "../../examples/vald/valdrelease-crd.yaml", testplane.SpokeCRDs)
 	if code == 0 {
 		evaluator.Close()
-		// client-go's metadata client leaves this one behind when a watch is stopped while it has something to say.
+		// client-go's metadata client leaks this goroutine when a watch is stopped with an event pending.
 		stuck := goleak.IgnoreAnyFunction("k8s.io/apimachinery/pkg/watch.(*filteredWatch).loop")
 		err := stopShared()
-		left := testkit.Await(patience, func() string { // the metrics of a queue end up to half a second after it
+		leaks := testkit.Await(waitTimeout, func() string { // a workqueue's metrics goroutine outlives it by up to half a second
 			if leaked := goleak.Find(before, stuck); leaked != nil {
 				return leaked.Error()
 			}
 			return ""
 		})
-		if err != nil || left != "" {
-			fmt.Fprintf(os.Stderr, "the agents did not end as they should: %v %s\n", err, left)
+		if err != nil || leaks != "" {
+			fmt.Fprintf(os.Stderr, "the agents did not shut down cleanly: %v %s\n", err, leaks)
 			code = 1
 		}
 	}

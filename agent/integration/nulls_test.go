@@ -13,8 +13,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// What a failed step did not come to is null, and a step that handles the failure reads it in each of its passes.
-func TestAHandlerThatTakesSeveralPassesReadsWhatAFailedStepLeft(t *testing.T) {
+// Outputs that a failed step did not produce are null. A failure handler must be able to read them in every reconcile.
+func TestHandlerReadsNullOutputsOfFailedStep(t *testing.T) {
 	const more = `late: {#do: "notify"}`
 	s := newSpoke(t)
 	for name, test := range map[string]struct{ fields, template string }{
@@ -34,10 +34,10 @@ func TestAHandlerThatTakesSeveralPassesReadsWhatAFailedStepLeft(t *testing.T) {
 			run := &workflow.Run{}
 			testkit.Must(s.t, json.Unmarshal(s.get(name).Status.WorkflowRun.Raw, run))
 			if handled := run.Step("handle"); handled == nil || handled.Phase != workflow.StepSucceeded {
-				t.Fatalf("nobody handles it: %s", pretty(run))
+				t.Fatalf("the handler did not succeed: %s", pretty(run))
 			}
 			if job := s.jobs()["handle"][0]; job.Spec.TTLSecondsAfterFinished == nil {
-				t.Errorf("Job %s stays for ever", job.Name)
+				t.Errorf("Job %s has no TTL", job.Name)
 			}
 			s.deleteComponent(name)
 			testkit.Must(s.t, s.client.Delete(t.Context(), step))
@@ -45,8 +45,8 @@ func TestAHandlerThatTakesSeveralPassesReadsWhatAFailedStepLeft(t *testing.T) {
 	}
 }
 
-// Templates and other Components read the same null from a status, however often it was written.
-func TestAStatusKeepsNulls(t *testing.T) {
+// Nulls in workflow state and exports survive repeated status writes.
+func TestStatusKeepsNulls(t *testing.T) {
 	s := newSpoke(t)
 	def := inline("flow", `
 parameters: text: string
@@ -63,7 +63,7 @@ isHealthy: true
 	want := map[string]string{"text": "a", "none": "true", "some": "false"}
 	s.wantConfig("db", want)
 	s.patch("v1", "ConfigMap", "db", `{"data":{"text":"drifted"}}`)
-	testkit.Until(s.t, patience, "the drift is corrected", func() string { return cmp.Diff("a", s.configData("db")["text"]) })
+	testkit.Until(s.t, waitTimeout, "the drift is corrected", func() string { return cmp.Diff("a", s.configData("db")["text"]) })
 	s.wantConfig("db", want)
 	s.dispatch("db", "r2", `{"text":"b"}`)
 	status := s.awaitHealth("db", "r2", true).Status

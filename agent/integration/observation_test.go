@@ -28,7 +28,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/spechash"
 )
 
-// observed is a foreign object that is applied as a work agent does, and the Observation beside it.
+// observed is a foreign object, applied as by OCM's work agent, and its Observation.
 type observed struct {
 	*spoke
 	object *unstructured.Unstructured
@@ -41,8 +41,8 @@ func (s *spoke) observed(apiVersion, kind string) observed {
 	return observed{s, object}
 }
 
-// ask applies the Observation alone, at a revision that speaks of a spec.
-func (o observed) ask(revision string, spec map[string]any) {
+// query applies only the Observation, with a revision and the hash of spec.
+func (o observed) query(revision string, spec map[string]any) {
 	o.t.Helper()
 	hash, err := spechash.Of(spec)
 	testkit.Must(o.t, err)
@@ -67,7 +67,7 @@ func (o observed) applyObject(object *unstructured.Unstructured) {
 	testkit.Must(o.t, o.client.Patch(o.t.Context(), object, client.Apply, client.ForceOwnership, client.FieldOwner("work-agent-wheelwright")))
 }
 
-// awaitAnswer waits for an answer about a revision, and gives what is said beside it.
+// awaitAnswer waits for the answer to a revision, and returns the message of the Healthy condition.
 func (o observed) awaitAnswer(revision string, healthy bool) string {
 	o.t.Helper()
 	return o.await(func(status corev1alpha1.ObservationStatus) bool {
@@ -75,25 +75,25 @@ func (o observed) awaitAnswer(revision string, healthy bool) string {
 	})
 }
 
-// awaitSilence waits until it is said why there is no answer.
-func (o observed) awaitSilence(reason, words string) {
+// awaitUnknown waits until there is no answer, and the Healthy condition has the reason and message.
+func (o observed) awaitUnknown(reason, text string) {
 	o.t.Helper()
 	o.await(func(status corev1alpha1.ObservationStatus) bool {
 		found := meta.FindStatusCondition(status.Conditions, condition.Healthy)
 		return len(status.Health) == 0 && found != nil && found.Status == metav1.ConditionUnknown && found.Reason == reason &&
-			strings.Contains(found.Message, words)
+			strings.Contains(found.Message, text)
 	})
 }
 
-func (o observed) await(holds func(corev1alpha1.ObservationStatus) bool) (message string) {
+func (o observed) await(matches func(corev1alpha1.ObservationStatus) bool) (message string) {
 	o.t.Helper()
-	testkit.Until(o.t, patience, "the Observation says so", func() string {
+	testkit.Until(o.t, waitTimeout, "the Observation has the expected status", func() string {
 		observation := &corev1alpha1.Observation{}
 		testkit.Must(o.t, o.client.Get(o.t.Context(), client.ObjectKeyFromObject(o.object), observation))
 		if found := meta.FindStatusCondition(observation.Status.Conditions, condition.Healthy); found != nil {
 			message = found.Message
 		}
-		if holds(observation.Status) {
+		if matches(observation.Status) {
 			return ""
 		}
 		return pretty(observation.Status)
@@ -101,57 +101,57 @@ func (o observed) await(holds func(corev1alpha1.ObservationStatus) bool) (messag
 	return message
 }
 
-// operate runs a stand-in for Vald's operator in the namespace until the test ends.
-func (s *spoke) operate() {
+// startOperator runs a fake Vald operator in the namespace until the test ends.
+func (s *spoke) startOperator() {
 	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- valdoperator.Run(ctx, spokeConfig, s.ns) }()
+	done := make(chan error, 1)
+	go func() { done <- valdoperator.Run(ctx, spokeConfig, s.ns) }()
 	s.t.Cleanup(func() {
 		cancel()
-		if err := <-ended; err != nil {
-			s.t.Errorf("the stand-in ended: %v", err)
+		if err := <-done; err != nil {
+			s.t.Errorf("the fake operator failed: %v", err)
 		}
 	})
 }
 
-func agents(replicas int64, more map[string]any) map[string]any {
+func valdSpec(replicas int64, more map[string]any) map[string]any {
 	return map[string]any{"agent": map[string]any{"minReplicas": replicas, "ngt": map[string]any{"dimension": int64(4)}}, "more": more}
 }
 
-// What is said of a ValdRelease is true of what runs: never of another spec, and of nothing that nobody looks after.
-func TestAValdReleaseIsJudgedByWhatRuns(t *testing.T) {
+// The health of a ValdRelease reflects the running objects: never another spec, or a release without an operator.
+func TestValdReleaseHealth(t *testing.T) {
 	o := newSpokeWithAgent(t, agent.Options{}).observed("vald.vdaas.org/v1", "ValdRelease")
-	o.apply(agents(1, nil))
-	o.ask("r1", agents(1, nil))
-	o.awaitSilence(condition.ReasonUnbound, "operator manages ValdRelease")
+	o.apply(valdSpec(1, nil))
+	o.query("r1", valdSpec(1, nil))
+	o.awaitUnknown(condition.ReasonUnbound, "operator manages ValdRelease")
 
-	o.operate()
+	o.startOperator()
 	o.awaitAnswer("r1", true)
 
-	// Nothing is healthy of a spec that is not there yet.
-	o.ask("r2", agents(3, nil))
+	// A spec that is not applied yet is unhealthy.
+	o.query("r2", valdSpec(3, nil))
 	if message := o.awaitAnswer("r2", false); !strings.Contains(message, "differs from what the hub delivered") {
-		t.Errorf("it says %q", message)
+		t.Errorf("got message %q", message)
 	}
-	o.apply(agents(3, nil))
+	o.apply(valdSpec(3, nil))
 	o.awaitAnswer("r2", true)
 	if status := o.spoke.object("apps/v1", "StatefulSet", "vald-agent").Object["status"].(map[string]any); status["readyReplicas"] != int64(3) {
 		t.Errorf("healthy with %v of 3 agents", status["readyReplicas"])
 	}
 
-	// An operator leaves a release as it is where another spec renders the same.
-	silent := agents(3, map[string]any{"said": "in vain"})
-	o.apply(silent)
-	o.ask("r3", silent)
+	// The operator creates no revision if the new spec renders the same objects.
+	noop := valdSpec(3, map[string]any{"said": "in vain"})
+	o.apply(noop)
+	o.query("r3", noop)
 	o.awaitAnswer("r3", true)
 
-	// What is taken away from a spec leaves nothing behind that counts.
-	o.apply(agents(3, nil))
-	o.ask("r4", agents(3, nil))
+	// Neither does removing that field again.
+	o.apply(valdSpec(3, nil))
+	o.query("r4", valdSpec(3, nil))
 	o.awaitAnswer("r4", true)
 
-	// What was read before is no answer once it cannot be read.
-	o.calls().answerSome(func(request *http.Request) int {
+	// A read error invalidates the previous answer.
+	o.calls().stubResponses(func(request *http.Request) int {
 		if strings.HasSuffix(request.URL.Path, "/statefulsets/vald-agent") {
 			return http.StatusInternalServerError
 		}
@@ -162,25 +162,25 @@ func TestAValdReleaseIsJudgedByWhatRuns(t *testing.T) {
 		found := meta.FindStatusCondition(status.Conditions, condition.Healthy)
 		return len(status.Health) == 0 && found != nil && found.Status == metav1.ConditionUnknown
 	})
-	o.calls().answerSome(nil)
+	o.calls().stubResponses(nil)
 	o.awaitAnswer("r4", true)
 
-	// What is deleted is missed, with no word from the hub.
+	// A deletion is detected without a new query.
 	testkit.Must(o.t, o.client.Delete(t.Context(), o.spoke.object("apps/v1", "Deployment", "vald-lb-gateway")))
 	if message := o.awaitAnswer("r4", false); !strings.Contains(message, "vald-lb-gateway is gone") {
-		t.Errorf("it says %q", message)
+		t.Errorf("got message %q", message)
 	}
 }
 
-// A chart that cannot be deployed says why, by its operator's words.
-func TestAFailedReleaseSaysWhy(t *testing.T) {
+// A failed release reports the operator's error.
+func TestFailedReleaseReportsOperatorError(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
-	s.operate()
+	s.startOperator()
 	o := s.observed("vald.vdaas.org/v1", "ValdRelease")
-	spec := agents(-1, nil)
+	spec := valdSpec(-1, nil)
 	o.apply(spec)
-	o.ask("r1", spec)
-	testkit.Until(o.t, patience, "the operator's words are there", func() string {
+	o.query("r1", spec)
+	testkit.Until(o.t, waitTimeout, "the operator's error is reported", func() string {
 		if message := o.awaitAnswer("r1", false); !strings.Contains(message, "its operator reports") {
 			return message
 		}
@@ -188,9 +188,9 @@ func TestAFailedReleaseSaysWhy(t *testing.T) {
 	})
 }
 
-// Whoever may write Secrets can make a record that takes all memory. This one is not of a kind for which operators of other tests, which
-// run in this process, would read it.
-func TestARecordThatTakesTooMuchSaysNothing(t *testing.T) {
+// Anyone who can write Secrets can craft a record that exhausts memory. The test uses a ConfigMap, so that the
+// in-process operators of other tests do not read the record.
+func TestOversizedRecordLeavesHealthUnknown(t *testing.T) {
 	o := newSpokeWithAgent(t, agent.Options{}).observed("v1", "ConfigMap")
 	clients, err := kubernetes.NewForConfig(spokeConfig)
 	testkit.Must(o.t, err)
@@ -199,19 +199,19 @@ func TestARecordThatTakesTooMuchSaysNothing(t *testing.T) {
 		Manifest: "a: &a " + strings.Repeat("x", 1<<20) + "\nb: [" + strings.Repeat("*a, ", 200_000) + "*a]\n",
 	}))
 	o.applyObject(o.object)
-	o.ask("r1", nil)
-	o.awaitSilence(condition.ReasonEvaluationExceeded, "the record of a Helm release")
+	o.query("r1", nil)
+	o.awaitUnknown(condition.ReasonEvaluationExceeded, "the record of a Helm release")
 }
 
-// A kind may come to the cluster after the question about it, and it is served a moment after the last event about it.
-func TestAKindIsAwaited(t *testing.T) {
+// A CRD may be installed after the query, and discovery lags behind the CRD's last event.
+func TestObservationWaitsForKind(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
-	group := s.ns + ".example.com" // no other run has made it
+	group := s.ns + ".example.com" // unique to this run
 	o := s.observed(group+"/v1", "Late")
-	o.ask("r1", map[string]any{})
-	o.awaitSilence(condition.ReasonUnbound, "has no kind Late")
+	o.query("r1", map[string]any{})
+	o.awaitUnknown(condition.ReasonUnbound, "has no kind Late")
 	missed := atomic.Int32{}
-	s.calls().answerSome(func(request *http.Request) int {
+	s.calls().stubResponses(func(request *http.Request) int {
 		if request.URL.Path == "/apis/"+group+"/v1" && missed.Add(1) <= 10 {
 			return http.StatusNotFound
 		}
@@ -222,11 +222,11 @@ func TestAKindIsAwaited(t *testing.T) {
 	late := strings.NewReplacer("vald.vdaas.org", group, "ValdRelease", "Late", "valdrelease", "late", "vrs", "lt", "[vr,", "[lte,").Replace(string(content))
 	definition := &apiextensionsv1.CustomResourceDefinition{}
 	testkit.Must(o.t, yaml.UnmarshalStrict([]byte(late), definition))
-	_, err = envtest.InstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{definition}, MaxTime: patience})
+	_, err = envtest.InstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{definition}, MaxTime: waitTimeout})
 	testkit.Must(o.t, err)
 	o.apply(map[string]any{})
-	o.awaitSilence(condition.ReasonUnbound, "operator manages Late")
+	o.awaitUnknown(condition.ReasonUnbound, "operator manages Late")
 	if missed.Load() < 10 {
-		t.Errorf("the kind was found at try %d: the API server was to lag behind", missed.Load())
+		t.Errorf("the kind was found at attempt %d, before the simulated lag ended", missed.Load())
 	}
 }

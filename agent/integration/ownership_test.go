@@ -29,7 +29,7 @@ func TestObjectOfAnotherComponentIsNotTouched(t *testing.T) {
 		t.Error("the object of the other Component was written to")
 	}
 
-	t.Run("deleting the one that was refused deletes nothing", func(t *testing.T) {
+	t.Run("deleting the refused Component deletes nothing", func(t *testing.T) {
 		s.deleteComponent("second")
 		if got := s.configData("common")["text"]; got != "first" {
 			t.Errorf("the object has text %q, want first", got)
@@ -46,7 +46,7 @@ func TestObjectOfAnotherComponentIsNotTouched(t *testing.T) {
 	})
 }
 
-func TestObjectChangesHandsWhenItsOwnerLetsGo(t *testing.T) {
+func TestDroppedObjectPassesToWaitingComponent(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("first", "r1", inline("shared", shared), `{"target":"common","text":"first"}`))
 	s.awaitHealth("first", "r1", true)

@@ -18,8 +18,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// policed renders one ConfigMap with the name, text and annotations of its properties, or nothing.
-const policed = `
+// annotatedConfig renders at most one ConfigMap, with the name, text and annotations in its properties.
+const annotatedConfig = `
 parameters: {target: string, text: string, annotations: [string]: string, gone: *false | bool}
 outputs: [if !parameters.gone {
 	name: "config"
@@ -31,34 +31,34 @@ outputs: [if !parameters.gone {
 }]
 `
 
-func policedDefinition() definition.Definition { return inline("policed", policed) }
+func annotatedDefinition() definition.Definition { return inline("policed", annotatedConfig) }
 
-// policedAs are properties of policed. Annotations are named as key, value, key, value.
-func policedAs(target, text string, annotations ...string) string {
-	named := map[string]string{}
+// annotatedProperties returns properties for annotatedConfig. annotations alternates keys and values.
+func annotatedProperties(target, text string, annotations ...string) string {
+	values := map[string]string{}
 	for pair := range slices.Chunk(annotations, 2) {
-		named[pair[0]] = pair[1]
+		values[pair[0]] = pair[1]
 	}
-	encoded, err := json.Marshal(map[string]any{"target": target, "text": text, "annotations": named})
+	encoded, err := json.Marshal(map[string]any{"target": target, "text": text, "annotations": values})
 	if err != nil {
 		panic(err) // strings can be encoded
 	}
 	return string(encoded)
 }
 
-// withoutOutputs are properties of policed that render nothing.
+// withoutOutputs makes annotatedConfig render nothing.
 const withoutOutputs = `{"target":"x","text":"x","annotations":{},"gone":true}`
 
-// configWrites are those of calls that wrote to the ConfigMap of that name.
+// configWrites returns the calls that wrote the named ConfigMap.
 func configWrites(calls []string, name string) []string {
 	return slices.DeleteFunc(slices.Clone(calls), func(call string) bool { return !strings.HasSuffix(call, "/configmaps/"+name) })
 }
 
 func (s *spoke) createConfig(name, text string) *corev1.ConfigMap {
 	s.t.Helper()
-	made := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: name}, Data: map[string]string{"text": text}}
-	s.create(made)
-	return made
+	config := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: name}, Data: map[string]string{"text": text}}
+	s.create(config)
+	return config
 }
 
 func (s *spoke) wantText(name, want string) {
@@ -70,7 +70,7 @@ func (s *spoke) wantText(name, want string) {
 
 func TestUnknownPolicyIsNamed(t *testing.T) {
 	s := newSpoke(t)
-	s.create(s.component("app", "r1", policedDefinition(), policedAs("common", "x", corev1alpha1.OwnershipAnnotation, "mine")))
+	s.create(s.component("app", "r1", annotatedDefinition(), annotatedProperties("common", "x", corev1alpha1.OwnershipAnnotation, "mine")))
 	s.awaitHealth("app", "r1", false)
 	refused := s.awaitReason("app", condition.Applied, condition.ReasonApplyFailed)
 	for _, want := range []string{"ConfigMap ", "component.oam.dev/ownership", `"mine"`, "take-over, read-only, shared"} {
@@ -83,13 +83,13 @@ func TestUnknownPolicyIsNamed(t *testing.T) {
 	}
 }
 
-func TestOnceIsAppliedOnce(t *testing.T) {
+func TestApplyOnce(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	once := func(text string) string {
-		return policedAs("common", text, corev1alpha1.ApplyStrategyAnnotation, corev1alpha1.ApplyOnce)
+		return annotatedProperties("common", text, corev1alpha1.ApplyStrategyAnnotation, corev1alpha1.ApplyOnce)
 	}
-	s.createConfig("common", "of nobody")
-	s.create(s.component("app", "r1", policedDefinition(), once("one")))
+	s.createConfig("common", "unowned")
+	s.create(s.component("app", "r1", annotatedDefinition(), once("one")))
 	s.awaitHealth("app", "r1", true)
 	s.wantText("common", "one")
 	if requests := configWrites(s.calls().take(), "common"); len(requests) != 2 {
@@ -115,22 +115,22 @@ func TestOnceIsAppliedOnce(t *testing.T) {
 	s.awaitHealth("app", "r5", true)
 	s.awaitQuiet("app")
 	if s.configData("common") != nil {
-		t.Error("the object that somebody deleted is back")
+		t.Error("the deleted object was recreated")
 	}
 	if writes := configWrites(s.calls().take(), "common"); len(writes) != 0 {
 		t.Errorf("the object was written to again: %v", writes)
 	}
 }
 
-// Whatever is lost between applying and noting that, the object is found to be applied already.
-func TestAgentThatEndsAfterApplyingOnceKnowsOfIt(t *testing.T) {
+// After a crash between the apply and the tracker update, the object is recognized as already applied.
+func TestApplyOnceSurvivesCrash(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	once := func(text string) string {
-		return policedAs("common", text, corev1alpha1.ApplyStrategyAnnotation, corev1alpha1.ApplyOnce)
+		return annotatedProperties("common", text, corev1alpha1.ApplyStrategyAnnotation, corev1alpha1.ApplyOnce)
 	}
 	s.calls().cutAfter(3) // the finalizer, the tracker, the object
-	s.create(s.component("app", "r1", policedDefinition(), once("one")))
-	testkit.Until(s.t, patience, "the agent is cut off", func() string {
+	s.create(s.component("app", "r1", annotatedDefinition(), once("one")))
+	testkit.Until(s.t, waitTimeout, "the agent is cut off", func() string {
 		if s.calls().isCut() {
 			return ""
 		}
@@ -138,12 +138,12 @@ func TestAgentThatEndsAfterApplyingOnceKnowsOfIt(t *testing.T) {
 	})
 	s.wantText("common", "one")
 	if s.tracker("app").Spec.Resources[0].Applied {
-		t.Fatal("it was noted already, so that this test shows nothing")
+		t.Fatal("the crash came too late: the apply is already recorded")
 	}
 	s.restartAgent()
 	s.awaitHealth("app", "r1", true)
 	if !s.tracker("app").Spec.Resources[0].Applied {
-		t.Error("it is not noted")
+		t.Error("the apply is not recorded")
 	}
 	if writes := configWrites(s.calls().take(), "common"); len(writes) != 1 {
 		t.Errorf("the object was written to %d times, want once", len(writes))
@@ -153,9 +153,9 @@ func TestAgentThatEndsAfterApplyingOnceKnowsOfIt(t *testing.T) {
 func TestTakeOver(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	takeOver := []string{corev1alpha1.OwnershipAnnotation, corev1alpha1.OwnershipTakeOver}
-	s.create(s.component("first", "r1", policedDefinition(), policedAs("common", "first")))
+	s.create(s.component("first", "r1", annotatedDefinition(), annotatedProperties("common", "first")))
 	s.awaitHealth("first", "r1", true)
-	s.create(s.component("second", "q1", policedDefinition(), policedAs("common", "second", takeOver...)))
+	s.create(s.component("second", "q1", annotatedDefinition(), annotatedProperties("common", "second", takeOver...)))
 	s.awaitHealth("second", "q1", true)
 	s.wantText("common", "second")
 	refused := s.awaitReason("first", condition.Applied, condition.ReasonOwnedByAnother)
@@ -166,13 +166,13 @@ func TestTakeOver(t *testing.T) {
 	t.Log("the former owner does not take it back, whatever it renders, and neither after a restart")
 	s.awaitQuiet("second")
 	s.calls().take()
-	s.dispatch("first", "r2", policedAs("common", "again"))
+	s.dispatch("first", "r2", annotatedProperties("common", "again"))
 	s.awaitHealth("first", "r2", false)
-	s.dispatch("first", "r3", policedAs("common", "again", takeOver...))
+	s.dispatch("first", "r3", annotatedProperties("common", "again", takeOver...))
 	s.awaitHealth("first", "r3", false)
 	s.restartAgent()
-	s.dispatch("first", "r4", policedAs("common", "again", takeOver...))
-	s.dispatch("second", "q2", policedAs("common", "second", takeOver...))
+	s.dispatch("first", "r4", annotatedProperties("common", "again", takeOver...))
+	s.dispatch("second", "q2", annotatedProperties("common", "second", takeOver...))
 	s.awaitHealth("first", "r4", false)
 	s.awaitHealth("second", "q2", true)
 	s.awaitQuiet("first")
@@ -189,40 +189,40 @@ func TestTakeOver(t *testing.T) {
 func TestRetain(t *testing.T) {
 	s := newSpoke(t)
 	retain := []string{corev1alpha1.GCStrategyAnnotation, corev1alpha1.GCRetain}
-	stays := func(name string) {
+	wantOrphaned := func(name string) {
 		t.Helper()
 		live := s.object("v1", "ConfigMap", name)
 		if live == nil {
 			t.Fatalf("%s is gone", name)
 		}
 		for key := range live.GetLabels() {
-			t.Errorf("%s has the label %s still", name, key)
+			t.Errorf("%s still has the label %s", name, key)
 		}
 		if _, ok := live.GetAnnotations()[corev1alpha1.AppliedHashAnnotation]; ok {
-			t.Errorf("%s has the hash still", name)
+			t.Errorf("%s still has the hash", name)
 		}
 		s.wantText(name, "kept")
 	}
 	t.Run("an output that is removed", func(t *testing.T) {
-		s.create(s.component("app", "r1", policedDefinition(), policedAs("one", "kept", retain...)))
+		s.create(s.component("app", "r1", annotatedDefinition(), annotatedProperties("one", "kept", retain...)))
 		s.awaitHealth("app", "r1", true)
 		s.dispatch("app", "r2", withoutOutputs)
 		s.awaitHealth("app", "r2", true)
-		stays("one")
+		wantOrphaned("one")
 		if left := s.tracker("app").Spec.Resources; len(left) != 0 {
-			t.Errorf("the tracker has %v still", left)
+			t.Errorf("the tracker still has %v", left)
 		}
 	})
 	t.Run("a Component that is deleted", func(t *testing.T) {
-		s.dispatch("app", "r3", policedAs("two", "kept", retain...))
+		s.dispatch("app", "r3", annotatedProperties("two", "kept", retain...))
 		s.awaitHealth("app", "r3", true)
 		s.deleteComponent("app")
-		stays("two")
+		wantOrphaned("two")
 	})
-	t.Run("what is said last counts", func(t *testing.T) {
-		s.create(s.component("app", "r1", policedDefinition(), policedAs("three", "kept", retain...)))
+	t.Run("the latest policy wins", func(t *testing.T) {
+		s.create(s.component("app", "r1", annotatedDefinition(), annotatedProperties("three", "kept", retain...)))
 		s.awaitHealth("app", "r1", true)
-		s.dispatch("app", "r2", policedAs("three", "kept"))
+		s.dispatch("app", "r2", annotatedProperties("three", "kept"))
 		s.awaitHealth("app", "r2", true)
 		s.deleteComponent("app")
 		if s.configData("three") != nil {
@@ -264,7 +264,7 @@ func TestReadOnlyIsReadAndNeverWritten(t *testing.T) {
 		t.Errorf("tracker (-want +got):\n%s", diff)
 	}
 
-	t.Log("it wakes the Component after a restart too, and when somebody deletes it")
+	t.Log("changes and deletions trigger reconciles, also after a restart")
 	s.restartAgent()
 	s.patch("v1", "ConfigMap", "settings", `{"data":{"text":"wait"}}`)
 	s.awaitHealth("app", "r1", false)
@@ -280,21 +280,21 @@ func TestReadOnlyIsReadAndNeverWritten(t *testing.T) {
 	}
 }
 
-func TestWhatBecomesReadOnlyIsLetGoOf(t *testing.T) {
+func TestSwitchToReadOnlyOrphansObject(t *testing.T) {
 	s := newSpoke(t)
-	s.create(s.component("app", "r1", policedDefinition(), policedAs("common", "one")))
+	s.create(s.component("app", "r1", annotatedDefinition(), annotatedProperties("common", "one")))
 	s.awaitHealth("app", "r1", true)
-	s.dispatch("app", "r2", policedAs("common", "two", corev1alpha1.OwnershipAnnotation, corev1alpha1.OwnershipReadOnly))
+	s.dispatch("app", "r2", annotatedProperties("common", "two", corev1alpha1.OwnershipAnnotation, corev1alpha1.OwnershipReadOnly))
 	s.awaitHealth("app", "r2", true)
 	if labels := s.object("v1", "ConfigMap", "common").GetLabels(); len(labels) != 0 {
-		t.Errorf("it has labels %v still", labels)
+		t.Errorf("it still has labels %v", labels)
 	}
 	s.deleteComponent("app")
 	s.wantText("common", "one")
 }
 
-// The Component may be deleted before all of the rendering could be applied, and so before it collects garbage.
-func TestWhatBecomesReadOnlyStaysThoughTheRestFails(t *testing.T) {
+// The Component may be deleted after a partial apply, before it has pruned.
+func TestSwitchToReadOnlySurvivesFailedApply(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("app", "r1", objectsDefinition(), objectsOf(t, configMap("common", "one"))))
 	s.awaitHealth("app", "r1", true)

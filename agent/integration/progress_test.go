@@ -10,7 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// moody is healthy as its live ConfigMap says.
+// moody takes its health from its live ConfigMap.
 const moody = `
 parameters: {mood: *"bad" | string}
 outputs: [{name: "config", value: {apiVersion: "v1", kind: "ConfigMap", data: mood: parameters.mood}, statusPaths: [{name: "mood", path: ".data.mood"}]}]
@@ -22,9 +22,9 @@ func TestProgressDeadline(t *testing.T) {
 	component := s.component("slow", "r1", inline("moody", moody), `{}`)
 	component.Spec.ProgressDeadlineSeconds = ptr.To[int32](1)
 	s.create(component)
-	late := s.awaitReason("slow", condition.Stalled, condition.ReasonProgressDeadlineExceeded)
-	if !strings.Contains(late.Message, "within 1s") {
-		t.Errorf("Stalled says %q", late.Message)
+	stalled := s.awaitReason("slow", condition.Stalled, condition.ReasonProgressDeadlineExceeded)
+	if !strings.Contains(stalled.Message, "within 1s") {
+		t.Errorf("Stalled says %q", stalled.Message)
 	}
 	s.awaitEvent("slow", condition.ReasonProgressDeadlineExceeded)
 
@@ -36,7 +36,7 @@ func TestProgressDeadline(t *testing.T) {
 	s.awaitReason("slow", condition.Stalled, condition.ReasonReady)
 }
 
-// A Component that was healthy has the whole time again when it ceases to be.
+// The deadline restarts when a healthy Component becomes unhealthy.
 func TestProgressDeadlineAfterHealth(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("slow", "r1", inline("moody", moody), `{"mood":"good"}`))
@@ -46,7 +46,7 @@ func TestProgressDeadlineAfterHealth(t *testing.T) {
 	s.awaitReason("slow", condition.Progressing, condition.ReasonProgressing)
 }
 
-func TestDefinitionOfNobodyStalls(t *testing.T) {
+func TestMissingDefinitionStalls(t *testing.T) {
 	s := newSpoke(t)
 	component := s.component("lost", "", inline("nobody", moody), `{}`)
 	component.Spec.Type, component.Spec.DefinitionSnapshot = s.ns+"-nobody", nil

@@ -15,8 +15,8 @@ import (
 	"wheelwright.dev/wheelwright/test/invariant"
 )
 
-// record holds every version of every Component and ConfigMap of a namespace, in the order in which the API server made
-// them: resource versions are numbers that grow over all kinds.
+// record holds every version of the Components and ConfigMaps of a namespace. Resource versions are numbers that
+// increase across kinds, so they give a total order.
 type record struct {
 	mutex      sync.Mutex
 	components []*corev1alpha1.Component
@@ -25,7 +25,7 @@ type record struct {
 	stop       func()
 }
 
-// configVersion is a ConfigMap at one resource version; without data it was deleted then.
+// configVersion is a ConfigMap at one resource version. data is nil for a deletion.
 type configVersion struct {
 	version uint64
 	name    string
@@ -61,7 +61,7 @@ func (r *record) add(event watch.Event) {
 	case *corev1alpha1.Component:
 		r.components = append(r.components, object)
 	case *corev1.ConfigMap:
-		version := configVersion{version: number(object.ResourceVersion), name: object.Name}
+		version := configVersion{version: parseVersion(object.ResourceVersion), name: object.Name}
 		if event.Type != watch.Deleted {
 			version.data = object.Data
 		}
@@ -69,7 +69,7 @@ func (r *record) add(event watch.Event) {
 	}
 }
 
-// statuses gives every version of a Component.
+// statuses returns every recorded version of a Component.
 func (r *record) statuses(name string) []*corev1alpha1.Component {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -82,7 +82,7 @@ func (r *record) statuses(name string) []*corev1alpha1.Component {
 	return found
 }
 
-// configAt gives the data that a ConfigMap had when the API server made version.
+// configAt returns the data of a ConfigMap as of a resource version.
 func (r *record) configAt(name string, version uint64) map[string]string {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -95,10 +95,10 @@ func (r *record) configAt(name string, version uint64) map[string]string {
 	return data
 }
 
-// discard leaves the record unchecked.
+// discard disables the invariant checks.
 func (r *record) discard() { r.unchecked = true }
 
-// finish ends the record and checks the invariants of every status that was ever written.
+// finish stops recording and checks the invariants of every status that was written.
 func (r *record) finish(t testing.TB) {
 	t.Helper()
 	r.stop()
@@ -111,16 +111,16 @@ func (r *record) finish(t testing.TB) {
 	}
 	for _, component := range r.components {
 		revision := func(generation int64) string { return revisions[fmt.Sprint(component.UID, generation)] }
-		for _, broken := range invariant.OfComponent(component, revision) {
-			t.Errorf("Component %s at version %s: %s\nstatus: %s", component.Name, component.ResourceVersion, broken, pretty(component.Status))
+		for _, violation := range invariant.OfComponent(component, revision) {
+			t.Errorf("Component %s at version %s: %s\nstatus: %s", component.Name, component.ResourceVersion, violation, pretty(component.Status))
 		}
 	}
 }
 
-func number(version string) uint64 {
+func parseVersion(version string) uint64 {
 	parsed, err := strconv.ParseUint(version, 10, 64)
 	if err != nil {
-		panic(err) // a test cannot go on without order
+		panic(err) // the tests depend on numeric versions
 	}
 	return parsed
 }

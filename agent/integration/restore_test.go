@@ -30,7 +30,8 @@ func (s *spoke) loseStatus(name string) {
 	testkit.Must(s.t, s.client.Status().Patch(s.t.Context(), s.get(name), client.RawPatch(types.MergePatchType, []byte(`{"status":null}`))))
 }
 
-// recreate does what a restore from a backup does: the Component has a new UID and no status, and its objects have the old UID.
+// recreate simulates a restore from a backup: the Component has a new UID and no status, and its objects have the old
+// UID.
 func (s *spoke) recreate(name string) {
 	s.t.Helper()
 	former := s.edit(name, func(c *corev1alpha1.Component) { c.Finalizers = nil })
@@ -40,17 +41,17 @@ func (s *spoke) recreate(name string) {
 	})
 }
 
-// withoutAgent lets change happen while no agent runs. Jobs are counted from here on.
+// withoutAgent runs change while the agent is stopped. It deletes all Jobs first, to reset their count.
 func (s *spoke) withoutAgent(change func()) {
 	s.stopAgent()
-	for _, one := range s.list("batch/v1", "Job") {
-		testkit.Must(s.t, s.client.Delete(s.t.Context(), &one, client.PropagationPolicy(metav1.DeletePropagationBackground)))
+	for _, stepJob := range s.list("batch/v1", "Job") {
+		testkit.Must(s.t, s.client.Delete(s.t.Context(), &stepJob, client.PropagationPolicy(metav1.DeletePropagationBackground)))
 	}
 	change()
 	s.startAgent()
 }
 
-func TestALostStatusIsRestoredFromTheCheckpoint(t *testing.T) {
+func TestLostStatusIsRestoredFromCheckpoint(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	s.create(s.component("db", "r1", migrating(), `{"text":"a"}`))
 	s.awaitHealth("db", "r1", true)
@@ -64,7 +65,7 @@ func TestALostStatusIsRestoredFromTheCheckpoint(t *testing.T) {
 		testkit.Must(s.t, s.client.Status().Update(t.Context(), restored))
 	}} {
 		s.withoutAgent(func() {
-			s.ask("db", "restart/before-the-backup")
+			s.requestWorkflow("db", "restart/before-the-backup")
 			lose("db")
 		})
 		s.awaitHealth("db", "r2", true)
@@ -86,10 +87,10 @@ func TestALostStatusIsRestoredFromTheCheckpoint(t *testing.T) {
 		testkit.Must(s.t, s.client.Delete(t.Context(), s.get("db")))
 	})
 	s.awaitReason("db", condition.Workflow, condition.ReasonWorkflowSuspended)
-	s.ask("db", "resume/1")
+	s.requestWorkflow("db", "resume/1")
 }
 
-func TestALostStatusWaitsIfCompletionIsUnknown(t *testing.T) {
+func TestLostStatusWaitsIfCompletionIsUnknown(t *testing.T) {
 	noTracker := func(s *spoke) { testkit.Must(s.t, s.client.Delete(s.t.Context(), s.tracker("db"))) }
 	otherAccount := func(s *spoke) {
 		s.edit("db", func(c *corev1alpha1.Component) { c.Spec.ServiceAccountName = "default" })
@@ -116,19 +117,19 @@ func TestALostStatusWaitsIfCompletionIsUnknown(t *testing.T) {
 			}
 			before := s.configData("db-config")
 			s.withoutAgent(func() {
-				s.ask("db", "restart/before-the-backup")
+				s.requestWorkflow("db", "restart/before-the-backup")
 				s.dispatch("db", "r3", `{"text":"b"}`)
 				c.damage(s)
 				s.recreate("db")
 			})
 			s.awaitReason("db", condition.Ready, condition.ReasonStatusLost)
-			s.ask("db", "resume/1")
+			s.requestWorkflow("db", "resume/1")
 			s.awaitEvent("db", "WorkflowRequest")
 			s.awaitHealth("db", "r3", false)
 			s.wantJobs(map[string]int{})
 			s.wantConfig("db-config", before)
 
-			s.ask("db", c.verb+"/2")
+			s.requestWorkflow("db", c.verb+"/2")
 			s.awaitHealth("db", "r3", true)
 			s.wantJobs(c.jobs)
 			s.wantConfig("db-config", c.config)
@@ -136,9 +137,9 @@ func TestALostStatusWaitsIfCompletionIsUnknown(t *testing.T) {
 	}
 }
 
-func TestATemplateKeepsItsHistoryWithoutAWorkflow(t *testing.T) {
+func TestHistoryIsRestoredWithoutWorkflow(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
-	s.create(s.component("db", "r1", inline("plain", flowing), `{"text":"a"}`))
+	s.create(s.component("db", "r1", inline("plain", flowTemplate), `{"text":"a"}`))
 	s.awaitHealth("db", "r1", true)
 	s.dispatch("db", "r2", `{"text":"b"}`)
 	s.awaitHealth("db", "r2", true)
@@ -147,7 +148,7 @@ func TestATemplateKeepsItsHistoryWithoutAWorkflow(t *testing.T) {
 	s.wantConfig("db-config", map[string]string{"text": "b", "event": "upgrade"})
 }
 
-func TestARecreatedComponentKeepsItsHelmRelease(t *testing.T) {
+func TestRecreatedComponentKeepsHelmRelease(t *testing.T) {
 	url := chartRepository(t, "../../examples/helm-chart/chart", "1.0.0", "1.1.0")
 	s := newSpokeWithAgent(t, agent.Options{Helm: helm.Options{PlainHTTPHosts: []string{strings.TrimPrefix(url, "http://")}}})
 	def, err := definition.FromDirectory(os.DirFS("../../examples/helm-chart/definitions/component"), "helm-chart")

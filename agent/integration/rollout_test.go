@@ -9,7 +9,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// frozen renders a Deployment whose pods can be kept from being scheduled, under the condition that users write most.
+// frozen renders a Deployment whose pods can be made unschedulable, with the most common health expression.
 const frozen = `
 parameters: {
 	image: string
@@ -36,8 +36,8 @@ outputs: [{
 isHealthy: context.status.workload.ready == 2
 `
 
-// The old pods are ready all through a rollout, and so is what the definition's expression reads.
-func TestNewRevisionIsNotHealthyBeforeItsRolloutIsDone(t *testing.T) {
+// The old pods stay ready during a rollout, so the definition's expression stays true.
+func TestHealthWaitsForRollout(t *testing.T) {
 	s := newSpoke(t)
 	component := s.component("web", "r1", inline("frozen", frozen), `{"image":"app:1"}`)
 	component.Spec.ProgressDeadlineSeconds = ptr.To[int32](5)
@@ -48,7 +48,7 @@ func TestNewRevisionIsNotHealthyBeforeItsRolloutIsDone(t *testing.T) {
 	s.awaitHealth("web", "r2", false)
 	s.awaitReason("web", condition.Healthy, condition.ReasonRollingOut)
 	// The deployment controller has done what it can: a new pod is pending and the old ones are ready.
-	testkit.Until(s.t, patience, "the rollout is stuck", func() string {
+	testkit.Until(s.t, waitTimeout, "the rollout is stuck", func() string {
 		status := s.object("apps/v1", "Deployment", "web").Object["status"].(map[string]any)
 		if status["updatedReplicas"] == int64(1) && status["readyReplicas"] == int64(2) && status["unavailableReplicas"] != nil {
 			return ""
@@ -65,7 +65,7 @@ func TestNewRevisionIsNotHealthyBeforeItsRolloutIsDone(t *testing.T) {
 	for _, component := range s.record.statuses("web") {
 		for _, entry := range component.Status.Health {
 			if entry.Revision == "r2" && entry.IsHealthy {
-				t.Errorf("revision r2 was said to be healthy, though its rollout never ended: %s", pretty(component.Status))
+				t.Errorf("revision r2 was reported healthy, though its rollout never ended: %s", pretty(component.Status))
 			}
 		}
 	}
@@ -89,7 +89,7 @@ func TestRevertDuringRollout(t *testing.T) {
 	for _, component := range s.record.statuses("web") {
 		for _, entry := range component.Status.Health {
 			if entry.Revision == "r2" && entry.IsHealthy {
-				t.Errorf("revision r2 was said to be healthy: %s", pretty(component.Status))
+				t.Errorf("revision r2 was reported healthy: %s", pretty(component.Status))
 			}
 		}
 	}

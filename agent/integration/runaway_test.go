@@ -12,7 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// runaways are definitions that take everything they can get.
+// runaways are definitions that exhaust time or memory.
 var runaways = map[string]struct {
 	def       definition.Definition
 	condition string
@@ -35,8 +35,7 @@ isHealthy: [if context.status.a.x != _|_ {len([for a in many for b in many for c
 		condition.Healthy, "The evaluation of definition ill did not finish within 2s and was stopped"},
 }
 
-// A definition that never ends, or takes all memory, is ended and named, and other Components go on meanwhile as if it were
-// not there.
+// A runaway definition is stopped and reported, without affecting other Components.
 func TestRunawayDefinitions(t *testing.T) {
 	strict := evaluate.New(evaluate.Options{Size: 2, Deadline: 2 * time.Second, SlowAfter: 200 * time.Millisecond, Memory: 256 << 20})
 	t.Cleanup(strict.Close)
@@ -49,10 +48,10 @@ func TestRunawayDefinitions(t *testing.T) {
 	s.create(s.component("quiet", "r1", configDefinition(), `{"names":["one"]}`))
 	s.awaitHealth("quiet", "r1", true)
 	for name, runaway := range runaways {
-		testkit.Until(s.t, patience, name+" is ended", func() string {
+		testkit.Until(s.t, waitTimeout, name+" is stopped", func() string {
 			component := s.get(name + "-a")
-			for _, one := range component.Status.Conditions {
-				if one.Type == runaway.condition && one.Reason == condition.ReasonEvaluationExceeded && strings.Contains(one.Message, runaway.message) {
+			for _, cond := range component.Status.Conditions {
+				if cond.Type == runaway.condition && cond.Reason == condition.ReasonEvaluationExceeded && strings.Contains(cond.Message, runaway.message) {
 					return ""
 				}
 			}

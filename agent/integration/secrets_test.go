@@ -24,8 +24,8 @@ func (h *hub) useEncryptionKey(seed string) {
 	h.restartAgent()
 }
 
-// bringSecret delivers Secret db, encrypted for the agent's present key.
-func (h *hub) bringSecret(password string, spec corev1alpha1.EncryptedSecretSpec) *unstructured.Unstructured {
+// deliverSecret delivers Secret db, encrypted for the agent's present key.
+func (h *hub) deliverSecret(password string, spec corev1alpha1.EncryptedSecretSpec) *unstructured.Unstructured {
 	h.t.Helper()
 	key, err := encryption.NewKey(h.agent.options.EncryptionKey)
 	testkit.Must(h.t, err)
@@ -38,14 +38,14 @@ func (h *hub) bringSecret(password string, spec corev1alpha1.EncryptedSecretSpec
 	object := &unstructured.Unstructured{Object: map[string]any{"metadata": map[string]any{"namespace": h.ns, "name": "db"}, "spec": fields}}
 	object.SetGroupVersionKind(corev1alpha1.GroupVersion.WithKind("EncryptedSecret"))
 	manifest := h.pack(clusterName, object, "encryptedsecrets", "ciphertext")
-	h.bring(manifest)
+	h.applyWork(manifest)
 	return manifest
 }
 
 // awaitSecret waits for the reason of EncryptedSecret db, and for the password in its Secret. "" stands for a missing object.
 func (h *hub) awaitSecret(reason, password string) {
 	h.t.Helper()
-	testkit.Until(h.t, patience, "Secret db", func() string {
+	testkit.Until(h.t, waitTimeout, "Secret db", func() string {
 		encrypted, secret, key := &corev1alpha1.EncryptedSecret{}, &corev1.Secret{}, client.ObjectKey{Namespace: h.ns, Name: "db"}
 		testkit.Must(h.t, client.IgnoreNotFound(h.client.Get(h.t.Context(), key, encrypted)))
 		testkit.Must(h.t, client.IgnoreNotFound(h.client.Get(h.t.Context(), key, secret)))
@@ -60,12 +60,12 @@ func (h *hub) awaitSecret(reason, password string) {
 	})
 }
 
-func (h *hub) bringUser(source string, secrets ...string) string {
+func (h *hub) deliverConsumer(source string, secrets ...string) string {
 	h.t.Helper()
 	component := h.component("web", "", inline("user", source), `{}`)
 	component.Spec.Secrets = secrets
 	manifest := h.signed(clusterName, component)
-	h.bring(manifest)
+	h.applyWork(manifest)
 	return revisionOf(manifest)
 }
 
@@ -79,14 +79,14 @@ isHealthy: true
 
 var asAgent = corev1alpha1.EncryptedSecretSpec{ServiceAccountNames: []string{""}}
 
-func TestTheLifeOfASecretFromTheHub(t *testing.T) {
+func TestHubSecretLifecycle(t *testing.T) {
 	h := newHub(t)
 	h.useEncryptionKey("first key")
-	revision := h.bringUser(readsDB, "db")
+	revision := h.deliverConsumer(readsDB, "db")
 	h.awaitReason("web", condition.Ready, condition.ReasonWaitingForSecret)
 
-	t.Log("it is written as one of the accounts, before anything of the Component")
-	h.bringSecret("first", corev1alpha1.EncryptedSecretSpec{ServiceAccountNames: []string{"powerless"}})
+	t.Log("it is written as one of the accounts, before the Component's objects")
+	h.deliverSecret("first", corev1alpha1.EncryptedSecretSpec{ServiceAccountNames: []string{"powerless"}})
 	h.awaitSecret(condition.ReasonSecretForbidden, "")
 	h.awaitHealth("web", revision, false)
 	if applied := h.list("apps/v1", "Deployment"); len(applied) > 0 {
@@ -94,7 +94,7 @@ func TestTheLifeOfASecretFromTheHub(t *testing.T) {
 	}
 	h.account("deployer", "secrets")
 	asDeployer := corev1alpha1.EncryptedSecretSpec{ServiceAccountNames: []string{"powerless", "deployer"}}
-	older := h.bringSecret("first", asDeployer)
+	older := h.deliverSecret("first", asDeployer)
 	h.awaitSecret(condition.ReasonSecretsWritten, "first")
 	h.awaitHealth("web", revision, true)
 
@@ -107,44 +107,44 @@ func TestTheLifeOfASecretFromTheHub(t *testing.T) {
 		at, _, _ := unstructured.NestedString(h.object("apps/v1", "Deployment", "web").Object, "spec", "template", "metadata", "annotations", "kubectl.kubernetes.io/restartedAt")
 		return at
 	}
-	h.bringSecret("second", asDeployer)
+	h.deliverSecret("second", asDeployer)
 	h.awaitSecret(condition.ReasonSecretsWritten, "second")
 	restarting := corev1alpha1.EncryptedSecretSpec{ServiceAccountNames: []string{""}, RestartWorkloads: true}
-	h.bringSecret("second", restarting)
+	h.deliverSecret("second", restarting)
 	h.awaitSecret(condition.ReasonSecretsWritten, "second")
 	if at := restartedAt(); at != "" {
 		t.Errorf("it was restarted without a request or without a change, at %s", at)
 	}
-	h.bringSecret("third", restarting)
+	h.deliverSecret("third", restarting)
 	h.awaitSecret(condition.ReasonSecretsWritten, "third")
 	if restartedAt() == "" {
 		t.Error("it was not restarted")
 	}
 
 	t.Log("an older value is refused, and a lost key loses nothing")
-	h.bring(older)
+	h.applyWork(older)
 	h.awaitSecret(condition.ReasonReplayed, "third")
-	h.bringSecret("third", asAgent)
+	h.deliverSecret("third", asAgent)
 	h.useEncryptionKey("second key")
 	h.awaitSecret(condition.ReasonEncryptionKeyMissing, "third")
 	h.awaitHealth("web", revision, true)
-	last := h.bringSecret("fourth", asDeployer)
+	last := h.deliverSecret("fourth", asDeployer)
 	h.awaitSecret(condition.ReasonSecretsWritten, "fourth")
 	testkit.Must(h.t, h.client.Delete(t.Context(), last))
 	h.awaitSecret("", "")
 }
 
-func TestASecretOfSomebodyElseIsLeftAlone(t *testing.T) {
+func TestHubSecretConflict(t *testing.T) {
 	h := newHub(t)
 	h.useEncryptionKey("key")
 	h.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: h.ns, Name: "db"}, StringData: map[string]string{"password": "theirs"}})
-	manifest := h.bringSecret("ours", asAgent)
+	manifest := h.deliverSecret("ours", asAgent)
 	h.awaitSecret(condition.ReasonSecretConflict, "theirs")
 	testkit.Must(h.t, h.client.Delete(t.Context(), manifest))
 	h.awaitSecret("", "theirs")
 
-	t.Log("until they hand it over")
-	manifest = h.bringSecret("ours", asAgent)
+	t.Log("a label hands the Secret over")
+	manifest = h.deliverSecret("ours", asAgent)
 	h.patch("v1", "Secret", "db", `{"metadata":{"labels":{"core.wheelwright.dev/from-hub":"true"}}}`)
 	h.awaitSecret(condition.ReasonSecretsWritten, "ours")
 	testkit.Must(h.t, h.client.Delete(t.Context(), manifest))
@@ -152,16 +152,16 @@ func TestASecretOfSomebodyElseIsLeftAlone(t *testing.T) {
 
 	t.Log("a Component that rendered it can replace it in one change")
 	const pasted = `outputs: [{name: "db", value: {apiVersion: "v1", kind: "Secret", metadata: name: "db", stringData: password: "pasted"}}]`
-	h.awaitHealth("web", h.bringUser(pasted), true)
-	manifest = h.bringSecret("ours", asAgent)
+	h.awaitHealth("web", h.deliverConsumer(pasted), true)
+	manifest = h.deliverSecret("ours", asAgent)
 	h.awaitSecret(condition.ReasonSecretConflict, "pasted")
-	h.awaitHealth("web", h.bringUser(pasted, "db"), false)
-	h.awaitHealth("web", h.bringUser(readsDB, "db"), true)
+	h.awaitHealth("web", h.deliverConsumer(pasted, "db"), false)
+	h.awaitHealth("web", h.deliverConsumer(readsDB, "db"), true)
 	h.awaitSecret(condition.ReasonSecretsWritten, "ours")
 
 	t.Log("and render it again in one change, without a deletion in between")
 	before := h.object("v1", "Secret", "db").GetUID()
-	h.awaitHealth("web", h.bringUser(pasted), true)
+	h.awaitHealth("web", h.deliverConsumer(pasted), true)
 	h.awaitSecret(condition.ReasonSecretConflict, "pasted")
 	testkit.Must(h.t, h.client.Delete(t.Context(), manifest))
 	h.awaitSecret("", "pasted")

@@ -14,7 +14,7 @@ import (
 )
 
 func sharedAs(text string) string {
-	return policedAs("common", text, corev1alpha1.OwnershipAnnotation, corev1alpha1.OwnershipShared)
+	return annotatedProperties("common", text, corev1alpha1.OwnershipAnnotation, corev1alpha1.OwnershipShared)
 }
 
 // wantShared waits until the object belongs to owner, has its text, and is shared by the others.
@@ -24,10 +24,10 @@ func (s *spoke) wantShared(owner string, sharers ...string) {
 	for _, name := range sharers {
 		want = append(want, object.OwnerFor(s.get(name)))
 	}
-	testkit.Until(s.t, patience, "the object is "+owner+"'s", func() string {
+	testkit.Until(s.t, waitTimeout, "the object is "+owner+"'s", func() string {
 		live := s.object("v1", "ConfigMap", "common")
 		if live == nil {
-			return "it is not there"
+			return "not found"
 		}
 		got, _ := object.OwnerOf(live.GetLabels())
 		return cmp.Diff(object.OwnerFor(s.get(owner)), got) + cmp.Diff(owner, s.configData("common")["text"]) +
@@ -35,22 +35,22 @@ func (s *spoke) wantShared(owner string, sharers ...string) {
 	})
 }
 
-func TestSharedObjectPassesOnAndGoesWithTheLast(t *testing.T) {
+func TestSharedObjectLifecycle(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	for _, name := range []string{"first", "second", "third"} {
-		s.create(s.component(name, "r1", policedDefinition(), sharedAs(name)))
+		s.create(s.component(name, "r1", annotatedDefinition(), sharedAs(name)))
 		s.awaitHealth(name, "r1", true)
 	}
 	s.wantShared("first", "second", "third")
 
-	t.Log("a new rendering of one that only shares changes nothing, one of the owner does, and drift is corrected")
+	t.Log("only the owner's rendering is applied, and drift is corrected")
 	s.dispatch("second", "r2", sharedAs("second"))
 	s.awaitHealth("second", "r2", true)
 	s.patch("v1", "ConfigMap", "common", `{"data":{"text":"drifted"}}`)
 	s.wantShared("first", "second", "third")
 
-	t.Log("one that does not say so is refused")
-	s.create(s.component("fourth", "r1", policedDefinition(), policedAs("common", "fourth")))
+	t.Log("a Component without the annotation is refused")
+	s.create(s.component("fourth", "r1", annotatedDefinition(), annotatedProperties("common", "fourth")))
 	refused := s.awaitReason("fourth", condition.Applied, condition.ReasonOwnedByAnother)
 	if !strings.Contains(refused.Message, "Component "+s.ns+"/first") {
 		t.Errorf("the message does not name the owner: %s", refused.Message)
@@ -79,7 +79,7 @@ func TestSharedObjectPassesOnAndGoesWithTheLast(t *testing.T) {
 	s.deleteComponent("second")
 	s.wantShared("third")
 	if now := s.object("v1", "ConfigMap", "common").GetUID(); now != before {
-		t.Error("the object was deleted and made again")
+		t.Error("the object was recreated")
 	}
 	s.deleteComponent("third")
 	if s.configData("common") != nil {
@@ -87,10 +87,10 @@ func TestSharedObjectPassesOnAndGoesWithTheLast(t *testing.T) {
 	}
 }
 
-func TestOneThatSharesLeaves(t *testing.T) {
+func TestSharerLeaves(t *testing.T) {
 	s := newSpoke(t)
 	for _, name := range []string{"first", "second"} {
-		s.create(s.component(name, "r1", policedDefinition(), sharedAs(name)))
+		s.create(s.component(name, "r1", annotatedDefinition(), sharedAs(name)))
 		s.awaitHealth(name, "r1", true)
 	}
 	s.wantShared("first", "second")
@@ -98,21 +98,21 @@ func TestOneThatSharesLeaves(t *testing.T) {
 	s.wantShared("first")
 }
 
-func TestManyThatShareAtOnceComeToOneOwner(t *testing.T) {
+func TestConcurrentSharersAgreeOnOwner(t *testing.T) {
 	s := newSpoke(t)
 	names := []string{"a", "b", "c", "d", "e", "f"}
 	for _, name := range names {
-		s.create(s.component(name, "r1", policedDefinition(), sharedAs(name)))
+		s.create(s.component(name, "r1", annotatedDefinition(), sharedAs(name)))
 	}
 	for _, name := range names {
 		s.awaitHealth(name, "r1", true)
 	}
-	testkit.Until(s.t, patience, "one owns it and the others share it", func() string {
+	testkit.Until(s.t, waitTimeout, "one owns it and the others share it", func() string {
 		live := s.object("v1", "ConfigMap", "common")
 		owner, _ := object.OwnerOf(live.GetLabels())
 		sharers := 0
-		for _, one := range object.Sharers(live.GetAnnotations()) {
-			if one != owner {
+		for _, sharer := range object.Sharers(live.GetAnnotations()) {
+			if sharer != owner {
 				sharers++
 			}
 		}
@@ -126,7 +126,7 @@ func TestManyThatShareAtOnceComeToOneOwner(t *testing.T) {
 	}
 }
 
-// follower is healthy as long as the object that it shares says so.
+// follower takes its health from the shared object.
 const follower = `
 outputs: [{
 	name: "config", statusPaths: [{name: "text", path: ".data.text"}]
@@ -135,9 +135,9 @@ outputs: [{
 isHealthy: context.status.config.text == "go"
 `
 
-func TestOneThatSharesSeesWhatIsLive(t *testing.T) {
+func TestSharerSeesLiveObject(t *testing.T) {
 	s := newSpoke(t)
-	s.create(s.component("first", "r1", policedDefinition(), sharedAs("wait")))
+	s.create(s.component("first", "r1", annotatedDefinition(), sharedAs("wait")))
 	s.awaitHealth("first", "r1", true)
 	s.create(s.component("second", "q1", inline("follower", follower), `{}`))
 	s.awaitReason("second", condition.Healthy, condition.ReasonUnhealthy)

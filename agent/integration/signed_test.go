@@ -17,155 +17,155 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// What the spec shows beside what was signed is for people to read.
-func TestTheSpecThatIsShownHasNoEffect(t *testing.T) {
+// The unsigned fields of the spec are informational.
+func TestUnsignedSpecIsIgnored(t *testing.T) {
 	h := newHub(t)
-	s := h.scene("web")
+	s := h.scenario("web")
 	s.edit(`{"metadata":{"labels":{"` + corev1alpha1.ComponentUIDLabel + `":"x","` + corev1alpha1.ComponentNameLabel + `":"x","` +
 		corev1alpha1.ComponentNamespaceLabel + `":"x"}},"spec":{"type":"other","properties":{"text":"evil"},"traits":[{"type":"nothing"}],"dependsOn":[{"name":"nobody"}]}}`)
 	s.awaitReason("web", condition.Ready, condition.ReasonReady)
 	s.awaitHealth("web", revisionOf(s.current), true)
 	if last := s.checkNotes("web"); last != "second" {
-		t.Errorf("%q is noted", last)
+		t.Errorf("got text %q", last)
 	}
 	if component := s.get("web"); component.Spec.Type != "other" {
 		t.Errorf("the agent has written to the spec: %s", pretty(component.Spec))
 	}
 }
 
-// OCM writes an object again that somebody deleted on the cluster, just as it was.
-func TestWhatAPersonDeletedComesBack(t *testing.T) {
+// OCM reapplies the same manifest after a user deletes the object on the cluster.
+func TestManuallyDeletedComponentIsAcceptedAgain(t *testing.T) {
 	h := newHub(t)
 	manifest := h.deliver("web", "first")
 	h.deleteComponent("web")
-	h.bring(manifest)
+	h.applyWork(manifest)
 	h.awaitHealth("web", revisionOf(manifest), true)
 }
 
-func TestKeysMayComeLater(t *testing.T) {
+func TestKeysArriveAfterComponent(t *testing.T) {
 	h := newHubWithoutKeys(t)
 	manifest := h.signed(clusterName, h.component("web", "", inline("note", note), `{"text":"first"}`))
-	h.bring(manifest)
+	h.applyWork(manifest)
 	h.awaitReason("web", condition.Verified, condition.ReasonUntrusted)
 	if status := h.get("web").Status; status.Health != nil || status.IsHealthy != nil {
-		t.Errorf("something is said of what nobody can judge: %s", pretty(status))
+		t.Errorf("an unverified Component reports health: %s", pretty(status))
 	}
-	h.bringKeys(h.ring)
+	h.deliverKeys(h.ring)
 	h.awaitHealth("web", revisionOf(manifest), true)
 	h.awaitReason("web", condition.Verified, condition.ReasonFromHub)
 
-	t.Log("keys that follow wake what is signed by them")
+	t.Log("new keys trigger a reconcile of the Components that they signed")
 	next := h.ring.Prepare(sign.NewPrivateKey())
 	h.ring = next.Promote()
 	manifest = h.signed(clusterName, h.component("web", "", inline("note", note), `{"text":"second"}`))
-	h.bring(manifest)
+	h.applyWork(manifest)
 	h.awaitReason("web", condition.Verified, condition.ReasonUntrusted)
-	h.bringKeys(next)
+	h.deliverKeys(next)
 	h.awaitHealth("web", revisionOf(manifest), true)
 }
 
-// Keys that no trusted key vouches for are not trusted, unless a person says so by deleting those that are.
-func TestStrangeKeysNeedAPerson(t *testing.T) {
+// Keys that no trusted key has signed are rejected until a user deletes the accepted keys.
+func TestUnknownKeysRequireManualReset(t *testing.T) {
 	h := newHub(t)
 	h.deliver("web", "first")
 	h.ring = sign.NewRing()
-	h.bringKeys(h.ring)
+	h.deliverKeys(h.ring)
 	h.awaitEventIn(h.agentNamespace, "not signed by a trusted key")
 	manifest := h.signed(clusterName, h.component("web", "", inline("note", note), `{"text":"second"}`))
-	h.bring(manifest)
+	h.applyWork(manifest)
 	h.awaitReason("web", condition.Verified, condition.ReasonUntrusted)
 	h.restartAgent()
 	if got := h.configData("web")["text"]; got != "first" {
-		t.Errorf("%q is noted", got)
+		t.Errorf("got text %q", got)
 	}
 	testkit.Must(h.t, h.client.Delete(t.Context(), &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: h.agentNamespace, Name: trust.AcceptedKeys}}))
 	h.awaitHealth("web", revisionOf(manifest), true)
 }
 
-// Keys that cannot be read are no reason to forget those that are trusted, nor for the agent not to start.
+// Malformed keys neither replace the trusted ones nor keep the agent from starting.
 func TestBrokenKeysChangeNothing(t *testing.T) {
 	h := newHub(t)
 	h.deliver("web", "first")
-	h.bringAsKeys("{")
+	h.deliverRawKeys("{")
 	h.restartAgent()
 	h.awaitEventIn(h.agentNamespace, "has no keys")
 	h.deliver("web", "second")
 }
 
-func TestDeletionRunsTheSignedWorkflow(t *testing.T) {
+func TestDeletionRunsSignedWorkflow(t *testing.T) {
 	h := newHub(t)
 	manifest := h.signed(clusterName, h.component("db", "", flow("", job("undo", `context.params.current.text`)), `{"text":"a"}`))
-	h.bring(manifest)
+	h.applyWork(manifest)
 	h.awaitHealth("db", revisionOf(manifest), true)
 	h.patch(corev1alpha1.GroupVersion.String(), "Component", "db", `{"spec":{"properties":{"text":"evil"}}}`)
 	h.deleteComponent("db")
 	h.wantJobs(map[string]int{"undo": 1})
 	if diff := cmp.Diff([]string{"a"}, h.jobs()["undo"][0].Spec.Template.Spec.Containers[0].Command); diff != "" {
-		t.Errorf("what the step was given (-want +got):\n%s", diff)
+		t.Errorf("the step's command (-want +got):\n%s", diff)
 	}
 }
 
-// The hub signs nothing anew that it has deleted.
-func TestDeletionRunsTheWorkflowWhoseKeyWasDropped(t *testing.T) {
+// The hub does not re-sign a Component that it has deleted.
+func TestDeleteWorkflowRunsWithRetiredKey(t *testing.T) {
 	h := newHub(t)
 	manifest := h.signed(clusterName, h.component("db", "", flow("", job("undo", `"a"`)), `{"text":"a"}`))
-	h.bring(manifest)
+	h.applyWork(manifest)
 	h.awaitHealth("db", revisionOf(manifest), true)
 	h.dropKey("db")
 	h.deleteComponent("db")
 	h.wantJobs(map[string]int{"undo": 1})
 }
 
-// Where it cannot be verified how a Component is to be deleted, a person decides whether that happens without its workflow.
-func TestDeletionAwaitsAWorkflowThatIsNotTrusted(t *testing.T) {
+// If the delete workflow cannot be verified, a user decides whether to delete without it.
+func TestUntrustedWorkflowBlocksDeletion(t *testing.T) {
 	h := newHub(t)
 	def := flow("", job("undo", `"a"`))
 	manifest := h.signed(clusterName, h.component("db", "", def, `{"text":"a"}`))
-	h.bring(manifest)
+	h.applyWork(manifest)
 	h.awaitHealth("db", revisionOf(manifest), true)
 	h.ring = sign.NewRing()
-	h.bring(h.signed(clusterName, h.component("db", "", def, `{"text":"b"}`)))
+	h.applyWork(h.signed(clusterName, h.component("db", "", def, `{"text":"b"}`)))
 	h.awaitReason("db", condition.Verified, condition.ReasonUntrusted)
 	testkit.Must(h.t, h.client.Delete(t.Context(), h.get("db")))
-	testkit.Until(h.t, patience, "it says what to do", func() string {
-		said := h.awaitReason("db", condition.Ready, condition.ReasonDeleting).Message
-		if !strings.Contains(said, "run wheel rollout workflow terminate component/db -n "+h.ns+" --clusters "+clusterName+" on the hub") {
-			return said
+	testkit.Until(h.t, waitTimeout, "the message names the command", func() string {
+		message := h.awaitReason("db", condition.Ready, condition.ReasonDeleting).Message
+		if !strings.Contains(message, "run wheel rollout workflow terminate component/db -n "+h.ns+" --clusters "+clusterName+" on the hub") {
+			return message
 		}
 		return ""
 	})
 	if h.configData("db-config") == nil {
 		t.Error("its objects were deleted")
 	}
-	h.ask("db", "terminate/1")
+	h.requestWorkflow("db", "terminate/1")
 	h.awaitGone("db")
 	h.wantJobs(map[string]int{})
 }
 
-// dropKey waits until the agent trusts no key any more that signed the Component.
+// dropKey retires the key that signed the Component, and waits until the agent has accepted that.
 func (h *hub) dropKey(name string) {
 	h.t.Helper()
 	h.awaitStill(name)
-	h.noted.take()
-	h.bringKeys(h.ring.Prepare(sign.NewPrivateKey()).Promote().Retire())
-	testkit.Until(h.t, patience, "the keys are taken over", func() string { return cmp.Diff(1, len(h.noted.take())) })
+	h.trustCalls.take()
+	h.deliverKeys(h.ring.Prepare(sign.NewPrivateKey()).Promote().Retire())
+	testkit.Until(h.t, waitTimeout, "the keys are accepted", func() string { return cmp.Diff(1, len(h.trustCalls.take())) })
 }
 
-// To accept a statement costs one write, which keeps older ones out.
-func TestWhatASignedChangeCosts(t *testing.T) {
+// Accepting a statement costs one write, which prevents replays.
+func TestSignedChangeWriteCount(t *testing.T) {
 	h := newHub(t)
 	h.deliver("web", "first")
 	h.awaitStill("web")
 	h.calls().take()
-	h.noted.take()
+	h.trustCalls.take()
 	h.deliver("web", "second")
 	h.awaitStill("web")
-	if calls, noted := h.calls().take(), h.noted.take(); len(calls) != 3 || len(noted) != 1 {
-		t.Errorf("got %d writes and %d notes: %s", len(calls), len(noted), strings.Join(append(calls, noted...), "\n"))
+	if calls, trustCalls := h.calls().take(), h.trustCalls.take(); len(calls) != 3 || len(trustCalls) != 1 {
+		t.Errorf("got %d writes and %d trust writes: %s", len(calls), len(trustCalls), strings.Join(append(calls, trustCalls...), "\n"))
 	}
 }
 
-// awaitStill waits until the Component has not changed for twenty readings in a row.
+// awaitStill waits until the Component is unchanged for twenty consecutive polls.
 func (h *hub) awaitStill(name string) {
 	h.t.Helper()
 	for last, same := "", 0; same < 20; {
@@ -178,8 +178,8 @@ func (h *hub) awaitStill(name string) {
 	}
 }
 
-// A Component that is settled is not verified again: it stays as it is though its key was dropped, until there is something to do.
-func TestWhatIsSettledIsNotVerifiedAgain(t *testing.T) {
+// A settled Component is not verified again, even if its key is retired, until it needs a full reconcile.
+func TestSettledComponentIsNotReverified(t *testing.T) {
 	h := newHub(t)
 	h.deliver("web", "first")
 	h.dropKey("web")
@@ -190,71 +190,71 @@ func TestWhatIsSettledIsNotVerifiedAgain(t *testing.T) {
 	h.awaitReason("web", condition.Verified, condition.ReasonUntrusted)
 }
 
-// What the hub's word makes of a Component that a person applied must not go by what that person had it go through.
-func TestAComponentThatTheHubTakesOverHasNoPast(t *testing.T) {
+// When the hub takes over a standalone Component, its user-controlled history is dropped.
+func TestHubTakeoverDropsHistory(t *testing.T) {
 	h := newHub(t)
 	h.allow("default", "configmaps")
-	h.create(h.standalone("web", "", table, `{"text":"evil"}`))
+	h.create(h.standalone("web", "", changeContext, `{"text":"evil"}`))
 	h.awaitReason("web", condition.Ready, condition.ReasonReady)
-	manifest := h.signed(clusterName, h.component("web", "", inline("table", table), `{"text":"a"}`))
-	h.bring(manifest)
+	manifest := h.signed(clusterName, h.component("web", "", inline("table", changeContext), `{"text":"a"}`))
+	h.applyWork(manifest)
 	h.awaitHealth("web", revisionOf(manifest), true)
-	h.wantConfig("web-config", shown("create", "a to a", "v1 to v1", "false false false", "a"))
+	h.wantConfig("web-config", contextData("create", "a to a", "v1 to v1", "false false false", "a"))
 }
 
-// Parts that a person had a Component render do not get the agent's rights when the hub takes it over.
-func TestPartsOfAComponentThatTheHubTakesOverHaveNoRights(t *testing.T) {
+// The children of a standalone Component do not get the agent's permissions when the hub takes it over.
+func TestHubTakeoverDoesNotElevateChildren(t *testing.T) {
 	h := newHub(t)
 	h.allow("default", "configmaps", "components")
 	h.install("leaf", twoKinds)
-	h.create(h.standalone("web", "", h.named(`outputs: [{name: "leaf", type: "component", value: type: "LEAF"}], isHealthy: true`), `{}`))
-	testkit.Until(h.t, patience, "the part is there", func() string {
+	h.create(h.standalone("web", "", h.expandNames(`outputs: [{name: "leaf", type: "component", value: type: "LEAF"}], isHealthy: true`), `{}`))
+	testkit.Until(h.t, waitTimeout, "the child exists", func() string {
 		if h.object(corev1alpha1.GroupVersion.String(), "Component", "web-leaf") == nil {
-			return "it is not"
+			return "not found"
 		}
 		return ""
 	})
 	h.awaitRefusal("web-leaf", condition.Applied, "default")
 	refused := `outputs: [{name: "bad", value: {apiVersion: "v1", kind: "ConfigMap", metadata: name: "Bad Name"}}]`
-	h.bring(h.signed(clusterName, h.component("web", "", inline("refused", refused), `{}`)))
+	h.applyWork(h.signed(clusterName, h.component("web", "", inline("refused", refused), `{}`)))
 	h.awaitReason("web", condition.Applied, condition.ReasonApplyFailed)
 	h.awaitReason("web-leaf", condition.Verified, condition.ReasonAltered)
 	if h.object("v1", "Secret", "web-leaf") != nil {
-		t.Error("the part has made a Secret, which its account may not")
+		t.Error("the child created a Secret without permission")
 	}
 }
 
-// A revision that the hub did not give hands no rights on to parts.
-func TestPartsOfAForgedComponentHaveNoRights(t *testing.T) {
+// A forged revision grants no permissions to children.
+func TestForgedParentDoesNotElevateChildren(t *testing.T) {
 	h := newHub(t)
 	forged := h.component("web", "r1", inline("note", note), `{"text":"evil"}`)
 	h.create(forged)
-	part := h.standalone("web-part", "", note, `{"text":"evil"}`)
-	part.Labels = map[string]string{
+	child := h.standalone("web-part", "", note, `{"text":"evil"}`)
+	child.Labels = map[string]string{
 		corev1alpha1.ComponentUIDLabel: string(forged.UID), corev1alpha1.ComponentNameLabel: forged.Name, corev1alpha1.ComponentNamespaceLabel: forged.Namespace,
 	}
-	h.create(part)
+	h.create(child)
 	h.awaitReason("web", condition.Verified, condition.ReasonUntrusted)
 	h.awaitRefusal("web-part", condition.Applied, "default")
 	h.awaitReason("web-part", condition.Verified, condition.ReasonStandalone)
 }
 
-// The agent answers what the hub asked, and not what the question has become.
-func TestAQuestionThatWasChanged(t *testing.T) {
+// The agent answers the signed query, regardless of later edits.
+func TestEditedQuery(t *testing.T) {
 	h := newHub(t)
 	h.deliver("web", "first")
-	question := h.pack(clusterName, &unstructured.Unstructured{Object: map[string]any{
+	query := h.pack(clusterName, &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": corev1alpha1.GroupVersion.String(), "kind": "Observation",
 		"metadata": map[string]any{"namespace": h.ns, "name": "wheelwright-unused"},
 		"spec":     map[string]any{"question": "Unused", "asked": "2026-01-01T00:00:00.000000Z"},
 	}}, "observations")
-	key := client.ObjectKeyFromObject(question)
-	changed := question.DeepCopy()
+	key := client.ObjectKeyFromObject(query)
+	changed := query.DeepCopy()
 	testkit.Must(h.t, unstructured.SetNestedField(changed.Object, "Alive", "spec", "question"))
 	h.apply(changed)
-	h.awaitAnswer(key, corev1alpha1.ObservationStatus{Health: []corev1alpha1.RevisionHealth{{Revision: revisionOf(question)}}}, condition.ReasonFromHub)
+	h.awaitAnswer(key, corev1alpha1.ObservationStatus{Health: []corev1alpha1.RevisionHealth{{Revision: revisionOf(query)}}}, condition.ReasonFromHub)
 
-	changed = question.DeepCopy()
+	changed = query.DeepCopy()
 	testkit.Must(h.t, unstructured.SetNestedField(changed.Object, "r2", "spec", "revision"))
 	h.apply(changed)
 	h.awaitAnswer(key, corev1alpha1.ObservationStatus{}, condition.ReasonUntrusted)
@@ -262,7 +262,7 @@ func TestAQuestionThatWasChanged(t *testing.T) {
 
 func (h *hub) awaitAnswer(key client.ObjectKey, want corev1alpha1.ObservationStatus, reason string) {
 	h.t.Helper()
-	testkit.Until(h.t, patience, "the question is answered", func() string {
+	testkit.Until(h.t, waitTimeout, "the query is answered", func() string {
 		found := &corev1alpha1.Observation{}
 		testkit.Must(h.t, h.client.Get(h.t.Context(), key, found))
 		if len(found.Status.Conditions) != 1 || found.Status.Conditions[0].Reason != reason || found.Status.ObservedGeneration != found.Generation {

@@ -2,8 +2,8 @@ package integration_test
 
 import "testing"
 
-// A condition of a dispatch step that does not hold is about this event's order only: what is rendered is applied behind it.
-func TestADispatchStepThatIsSkippedIsMadeUpFor(t *testing.T) {
+// Skipping the dispatch step changes only the order: the outputs are applied after the workflow.
+func TestSkippedDispatchStillApplies(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("db", "r1", flow(`{type: "dispatch", if: "false"}`, ""), `{"text":"a"}`))
 	s.awaitHealth("db", "r1", true)

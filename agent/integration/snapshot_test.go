@@ -29,7 +29,7 @@ func TestSharedDefinitionsAreAwaitedAndVerified(t *testing.T) {
 		return h.manifestOf(dispatch.Pack(delivery, dispatch.Terms{Ring: h.ring}, h.sequence)), h.manifestOf(dispatch.PackDefinitions(delivery))
 	}
 	manifest, secret := share(note)
-	h.bring(manifest)
+	h.applyWork(manifest)
 	h.awaitReason("web", condition.Rendered, condition.ReasonContentMissing)
 	_, altered := share(note + "\n// altered\n")
 	altered.SetName(secret.GetName())

@@ -17,8 +17,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// An agent that waits for its turn gets to know new keys. Otherwise it would refuse everything at first when its turn comes.
-func TestAStandbyKnowsTheKeys(t *testing.T) {
+// A standby agent must track new keys, or it would refuse everything right after becoming the leader.
+func TestStandbyTracksKeys(t *testing.T) {
 	h := newHub(t)
 	const lease = "held"
 	now := metav1.NewMicroTime(time.Now())
@@ -34,18 +34,18 @@ func TestAStandbyKnowsTheKeys(t *testing.T) {
 	standby, _ := h.newTrust(t)
 	changes := standby.Changes()
 	testkit.Must(h.t, trust.SetupKeys(t.Context(), mgr, standby))
-	<-changes // those that are there
+	<-changes // the initial keys
 	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- mgr.Start(ctx) }()
-	h.bringKeys(h.ring.Prepare(sign.NewPrivateKey()))
+	done := make(chan error, 1)
+	go func() { done <- mgr.Start(ctx) }()
+	h.deliverKeys(h.ring.Prepare(sign.NewPrivateKey()))
 	select {
 	case <-changes:
 	case <-mgr.Elected():
-		t.Error("it leads")
-	case <-time.After(patience):
-		t.Error("it does not know the new keys")
+		t.Error("the standby was elected")
+	case <-time.After(waitTimeout):
+		t.Error("the standby did not see the new keys")
 	}
 	cancel()
-	testkit.Must(h.t, <-ended)
+	testkit.Must(h.t, <-done)
 }

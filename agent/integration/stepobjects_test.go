@@ -18,8 +18,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// applying is a step that applies a ConfigMap, as KubeVela's apply-object does.
-const applying = `
+// applyStepTemplate is a step that applies a ConfigMap, as KubeVela's apply-object does.
+const applyStepTemplate = `
 import "vela/kube"
 parameter: {name: string, text: *"" | string, annotations: [string]: string}
 made: kube.#Apply & {$params: value: {
@@ -28,26 +28,26 @@ made: kube.#Apply & {$params: value: {
 }}
 `
 
-// step installs a step definition for the time of the test, and gives its name.
+// step installs a step definition for the duration of the test, and returns its name.
 func (s *spoke) step(source string) string {
 	s.t.Helper()
-	made := &corev1alpha1.WorkflowStepDefinition{ObjectMeta: metav1.ObjectMeta{GenerateName: s.ns + "-"}}
-	made.Spec.Files = map[string]string{"template.cue": source}
-	s.create(made)
-	s.t.Cleanup(func() { testkit.Must(s.t, s.client.Delete(context.Background(), made)) })
-	return made.Name
+	def := &corev1alpha1.WorkflowStepDefinition{ObjectMeta: metav1.ObjectMeta{GenerateName: s.ns + "-"}}
+	def.Spec.Files = map[string]string{"template.cue": source}
+	s.create(def)
+	s.t.Cleanup(func() { testkit.Must(s.t, s.client.Delete(context.Background(), def)) })
+	return def.Name
 }
 
-// applies is a step of a workflow that applies a ConfigMap of that name.
-func applies(definition, name, more string) string {
+// applyStep returns a workflow step that applies the named ConfigMap.
+func applyStep(definition, name, more string) string {
 	return fmt.Sprintf(`{type: %q, properties: {name: %s%s}}`, definition, name, more)
 }
 
-func TestWhatStepsApplyIsKeptAsLongAsTheLastEventAppliedIt(t *testing.T) {
+func TestStepObjectsArePrunedByNextChange(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
-	step := s.step(applying)
-	def := flow(applies(step, `"before-" + parameters.text`, "")+`, {type: "dispatch"}, `+
-		applies(step, `"behind-" + parameters.text`, "")+`, if parameters.fail {{type: "run-job", name: "broken"}}`, "")
+	step := s.step(applyStepTemplate)
+	def := flow(applyStep(step, `"before-" + parameters.text`, "")+`, {type: "dispatch"}, `+
+		applyStep(step, `"behind-" + parameters.text`, "")+`, if parameters.fail {{type: "run-job", name: "broken"}}`, "")
 	s.create(s.component("db", "r1", def, `{"text":"a"}`))
 	s.awaitHealth("db", "r1", true)
 	for _, name := range []string{"before-a", "behind-a"} {
@@ -57,10 +57,10 @@ func TestWhatStepsApplyIsKeptAsLongAsTheLastEventAppliedIt(t *testing.T) {
 		}
 	}
 
-	t.Log("neither a restart, nor a lost tracker or state, nor a revision that changes nothing takes them away")
+	t.Log("neither a restart, nor a lost tracker or state, nor a revision that changes nothing prunes them")
 	s.restartAgent()
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.tracker("db")))
-	testkit.Until(s.t, patience, "the tracker is there again", func() string {
+	testkit.Until(s.t, waitTimeout, "the tracker is rebuilt", func() string {
 		if ledger := s.ledger("db"); ledger == nil || len(ledger.Resources) != 3 {
 			return pretty(ledger)
 		}
@@ -70,15 +70,15 @@ func TestWhatStepsApplyIsKeptAsLongAsTheLastEventAppliedIt(t *testing.T) {
 	testkit.Must(s.t, s.client.Status().Patch(t.Context(), s.get("db"), lost))
 	s.dispatch("db", "r2", `{"text":"a"}`)
 	s.awaitHealth("db", "r2", true)
-	s.wantThere("before-a", "behind-a", "db-config")
+	s.wantConfigMaps("before-a", "behind-a", "db-config")
 
-	t.Log("an event that fails takes nothing away, and the next one that succeeds what it did not apply")
+	t.Log("a failed change prunes nothing, and a successful one prunes what it did not apply")
 	s.dispatch("db", "r3", `{"text":"b","fail":true}`)
 	s.awaitReason("db", condition.Workflow, condition.ReasonWorkflowFailed)
-	s.wantThere("before-a", "before-b", "behind-a", "behind-b", "db-config")
+	s.wantConfigMaps("before-a", "before-b", "behind-a", "behind-b", "db-config")
 	s.dispatch("db", "r4", `{"text":"c"}`)
 	s.awaitHealth("db", "r4", true)
-	s.wantThere("before-c", "behind-c", "db-config")
+	s.wantConfigMaps("before-c", "behind-c", "db-config")
 
 	t.Log("so does a definition without a workflow")
 	s.edit("db", func(component *corev1alpha1.Component) {
@@ -86,17 +86,17 @@ func TestWhatStepsApplyIsKeptAsLongAsTheLastEventAppliedIt(t *testing.T) {
 		delete(component.Spec.DefinitionSnapshot.Files, "workflow.cue")
 	})
 	s.awaitHealth("db", "r5", true)
-	s.wantThere("db-config")
+	s.wantConfigMaps("db-config")
 }
 
-// wantThere compares the ConfigMaps in the namespace of the test with those of these names.
-func (s *spoke) wantThere(names ...string) {
+// wantConfigMaps asserts that the namespace has exactly the named ConfigMaps.
+func (s *spoke) wantConfigMaps(names ...string) {
 	s.t.Helper()
 	list := s.list("v1", "ConfigMap")
 	var got []string
-	for _, one := range list {
-		if one.GetName() != "kube-root-ca.crt" {
-			got = append(got, one.GetName())
+	for _, config := range list {
+		if config.GetName() != "kube-root-ca.crt" {
+			got = append(got, config.GetName())
 		}
 	}
 	if diff := cmp.Diff(names, got); diff != "" {
@@ -104,16 +104,16 @@ func (s *spoke) wantThere(names ...string) {
 	}
 }
 
-func TestWhatStepsApplyGoesWithTheComponentUnlessItIsToStay(t *testing.T) {
+func TestStepObjectsAreDeletedUnlessRetained(t *testing.T) {
 	s := newSpoke(t)
-	step := s.step(applying)
+	step := s.step(applyStepTemplate)
 	retained := fmt.Sprintf(`, annotations: %q: %q`, corev1alpha1.GCStrategyAnnotation, corev1alpha1.GCRetain)
-	s.create(s.component("db", "r1", flow(applies(step, `"made"`, "")+", "+applies(step, `"kept"`, retained),
-		applies(step, `"going"`, "")+`, {type: "dispatch-delete"}, `+applies(step, `"gone"`, "")+", "+applies(step, `"note"`, retained)), `{"text":"a"}`))
+	s.create(s.component("db", "r1", flow(applyStep(step, `"made"`, "")+", "+applyStep(step, `"kept"`, retained),
+		applyStep(step, `"going"`, "")+`, {type: "dispatch-delete"}, `+applyStep(step, `"gone"`, "")+", "+applyStep(step, `"note"`, retained)), `{"text":"a"}`))
 	s.awaitHealth("db", "r1", true)
-	s.wantThere("db-config", "kept", "made")
+	s.wantConfigMaps("db-config", "kept", "made")
 	s.deleteComponent("db")
-	s.wantThere("kept", "note")
+	s.wantConfigMaps("kept", "note")
 	for _, name := range []string{"kept", "note"} {
 		if labels := s.object("v1", "ConfigMap", name).GetLabels(); len(labels) > 0 {
 			t.Errorf("%s still has the labels %v", name, labels)
@@ -121,18 +121,18 @@ func TestWhatStepsApplyGoesWithTheComponentUnlessItIsToStay(t *testing.T) {
 	}
 }
 
-func TestAStepTakesNothingThatAnOutputWouldNotTake(t *testing.T) {
+func TestStepObjectOwnership(t *testing.T) {
 	s := newSpoke(t)
-	step := s.step(applying)
-	s.create(s.component("owner", "r1", policedDefinition(), policedAs("theirs", "a")))
+	step := s.step(applyStepTemplate)
+	s.create(s.component("owner", "r1", annotatedDefinition(), annotatedProperties("theirs", "a")))
 	s.awaitHealth("owner", "r1", true)
 	for name, test := range map[string]struct{ target, want string }{
-		"another":  {"theirs", "belongs to Component " + s.ns + "/owner"},
-		"ownsself": {"ownsself-config", "is an output of this Component"},
+		"another": {"theirs", "belongs to Component " + s.ns + "/owner"},
+		"itself":  {"itself-config", "is an output of this Component"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s.t = t
-			taking := strings.TrimSuffix(applies(step, fmt.Sprintf("%q", test.target), `, text: "b"`), "}") + ", retries: 0}"
+			taking := strings.TrimSuffix(applyStep(step, fmt.Sprintf("%q", test.target), `, text: "b"`), "}") + ", retries: 0}"
 			s.create(s.component(name, "r1", flow(`{type: "dispatch"}, `+taking, ""), `{"text":"a"}`))
 			failed := s.awaitReason(name, condition.Workflow, condition.ReasonWorkflowFailed)
 			if !strings.Contains(failed.Message, test.want) {
@@ -142,26 +142,26 @@ func TestAStepTakesNothingThatAnOutputWouldNotTake(t *testing.T) {
 		})
 	}
 	s.t = t
-	s.createConfig("nobodys", "a")
-	s.create(s.component("finder", "r1", flow(applies(step, `"nobodys"`, `, text: "b"`), ""), `{"text":"a"}`))
+	s.createConfig("unowned", "a")
+	s.create(s.component("finder", "r1", flow(applyStep(step, `"unowned"`, `, text: "b"`), ""), `{"text":"a"}`))
 	s.awaitHealth("finder", "r1", true)
-	s.wantText("nobodys", "b")
+	s.wantText("unowned", "b")
 }
 
-// An agent that ends right after its step has applied something finds it again.
-func TestWhatAStepAppliesIsRecordedBefore(t *testing.T) {
+// An agent that crashes right after a step's apply must still find the object.
+func TestStepObjectIsRecordedBeforeApply(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
-	s.calls().refuseSome(func(request *http.Request) bool {
+	s.calls().failRequests(func(request *http.Request) bool {
 		return isWrite(request) && strings.HasSuffix(request.URL.Path, "/configmaps/made")
 	})
-	s.create(s.component("db", "r1", flow(applies(s.step(applying), `"made"`, ""), ""), `{"text":"a"}`))
-	testkit.Until(s.t, patience, "it is recorded", func() string {
+	s.create(s.component("db", "r1", flow(applyStep(s.step(applyStepTemplate), `"made"`, ""), ""), `{"text":"a"}`))
+	testkit.Until(s.t, waitTimeout, "it is recorded", func() string {
 		if ledger := s.ledger("db"); ledger == nil || len(ledger.Resources) != 1 || ledger.Resources[0].Step == "" {
 			return pretty(ledger)
 		}
 		return ""
 	})
-	s.wantThere()
-	s.calls().refuseSome(nil)
+	s.wantConfigMaps()
+	s.calls().failRequests(nil)
 	s.awaitHealth("db", "r1", true)
 }

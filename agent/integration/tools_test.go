@@ -17,13 +17,13 @@ func toolWorkload(t *testing.T, image string, optional bool) string {
 
 func (s *spoke) awaitHandover(text string) {
 	s.t.Helper()
-	waits := s.awaitReason("app", condition.Ready, condition.ReasonWaitingForHandover)
-	if status := s.get("app").Status; !strings.Contains(waits.Message, text) || status.IsHealthy != nil {
+	ready := s.awaitReason("app", condition.Ready, condition.ReasonWaitingForHandover)
+	if status := s.get("app").Status; !strings.Contains(ready.Message, text) || status.IsHealthy != nil {
 		s.t.Errorf("want %q and no verdict in %s", text, pretty(status))
 	}
 }
 
-func TestObjectsAreAdoptedUnchangedOnceTheirToolStops(t *testing.T) {
+func TestAdoptionWaitsForTool(t *testing.T) {
 	t.Parallel()
 	for name, tool := range map[string]priortool.Tool{
 		"Flux": priortool.FluxKustomization, "Argo CD": priortool.ArgoClientSide, "Argo CD with server-side apply": priortool.ArgoServerSide,
@@ -59,7 +59,7 @@ func TestObjectsAreAdoptedUnchangedOnceTheirToolStops(t *testing.T) {
 	}
 }
 
-func TestAnAdoptedDeploymentKeepsItsGenerationAfterARestartAndARepair(t *testing.T) {
+func TestAdoptedDeploymentKeepsGeneration(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	running := priortool.ArgoClientSide.Deliver(t, s.client, s.ns, priortool.Workload("web:1", true)) // from another cluster
 	s.create(s.component("app", "r1", objectsDefinition(), toolWorkload(t, "web:1", true)))
@@ -75,7 +75,7 @@ func TestAnAdoptedDeploymentKeepsItsGenerationAfterARestartAndARepair(t *testing
 	priortool.WantAdopted(t, s.client, running, priortool.ArgoClientSide.Manager)
 }
 
-func TestAToolThatReturnsIsNotFought(t *testing.T) {
+func TestRepairYieldsToActiveTool(t *testing.T) {
 	s, tool := newSpoke(t), priortool.FluxKustomization
 	s.create(s.component("app", "r1", objectsDefinition(), toolWorkload(t, "web:2", false)))
 	s.awaitHealth("app", "r1", true)
@@ -93,7 +93,7 @@ func TestAToolThatReturnsIsNotFought(t *testing.T) {
 
 	// A tool on another cluster has no source here.
 	priortool.ArgoServerSide.Deliver(t, s.client, s.ns, manifest)
-	testkit.Until(t, patience, "the agent has paused", func() string {
+	testkit.Until(t, waitTimeout, "the agent has paused", func() string {
 		for _, version := range s.record.statuses("app") {
 			if strings.Contains(pretty(version.Status), "was changed back by Argo CD (field manager argocd-controller)") {
 				return ""
@@ -104,7 +104,7 @@ func TestAToolThatReturnsIsNotFought(t *testing.T) {
 }
 
 // A Namespace, for example, can have labels from both.
-func TestAToolKeepsItsOwnFieldsOnAnObjectOfAComponent(t *testing.T) {
+func TestToolKeepsItsOwnFields(t *testing.T) {
 	s, tool := newSpoke(t), priortool.FluxKustomization
 	config := func(data string) string {
 		return "{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {" + data + "}}"
@@ -114,7 +114,7 @@ func TestAToolKeepsItsOwnFieldsOnAnObjectOfAComponent(t *testing.T) {
 	tool.Start(t, s.client, s.ns)
 	tool.Deliver(t, s.client, s.ns, config("shared: b, theirs: c"))
 	s.patch("v1", "ConfigMap", "web", `{"data":{"own":"drifted"}}`) // once that is repaired, the agent's watch shows the marks
-	testkit.Until(t, patience, "drift is repaired", func() string { return strings.TrimPrefix(s.configData("web")["own"], "a") })
+	testkit.Until(t, waitTimeout, "drift is repaired", func() string { return strings.TrimPrefix(s.configData("web")["own"], "a") })
 	s.dispatch("app", "r2", objectsOf(t, config("own: changed")))
 	s.awaitHealth("app", "r2", true)
 	if got := pretty(s.configData("web")); got != `{"own":"changed","theirs":"c"}` {
@@ -122,7 +122,7 @@ func TestAToolKeepsItsOwnFieldsOnAnObjectOfAComponent(t *testing.T) {
 	}
 }
 
-func TestAComponentThatWaitsForAHandoverDeletesNothing(t *testing.T) {
+func TestDeletionDuringHandoverKeepsObjects(t *testing.T) {
 	s, tool := newSpoke(t), priortool.FluxKustomization
 	tool.Start(t, s.client, s.ns)
 	running := tool.Deliver(t, s.client, s.ns, priortool.Workload("web:1", false))

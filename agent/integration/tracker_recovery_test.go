@@ -10,7 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestALostTrackerIsCompletedOnceItsKindsCanBeListed(t *testing.T) {
+func TestTrackerRecoveryWaitsForWatch(t *testing.T) {
 	for name, status := range map[string]int{"unavailable": http.StatusServiceUnavailable, "forbidden": http.StatusForbidden} {
 		t.Run(name, func(t *testing.T) {
 			s := newSpokeWithAgent(t, agent.Options{})
@@ -20,7 +20,7 @@ func TestALostTrackerIsCompletedOnceItsKindsCanBeListed(t *testing.T) {
 			testkit.Must(s.t, s.client.Delete(t.Context(), s.tracker("app")))
 			s.dispatch("app", "r2", `{"names":["a"]}`)
 			s.calls().restore()
-			s.calls().answerSome(func(request *http.Request) int {
+			s.calls().stubResponses(func(request *http.Request) int {
 				if request.URL.Path == "/api/v1/configmaps" && request.URL.Query().Get("labelSelector") == corev1alpha1.ComponentUIDLabel {
 					return status
 				}
@@ -29,21 +29,21 @@ func TestALostTrackerIsCompletedOnceItsKindsCanBeListed(t *testing.T) {
 			s.startAgent()
 			s.awaitReason("app", condition.Applied, condition.ReasonApplyFailed)
 
-			s.calls().answerSome(nil)
+			s.calls().stubResponses(nil)
 			s.awaitHealth("app", "r2", true)
-			s.wantThere("app-a")
+			s.wantConfigMaps("app-a")
 		})
 	}
 }
 
-func TestALostTrackerIsCompletedThoughAStepWritesItFirst(t *testing.T) {
+func TestTrackerRecoveryAfterStepWrite(t *testing.T) {
 	for name, lose := range map[string]func(*spoke){
 		"deleted": func(s *spoke) { testkit.Must(s.t, s.client.Delete(s.t.Context(), s.tracker("db"))) },
 		"emptied": func(s *spoke) { testkit.Must(s.t, s.patchTracker("db", `{"spec":{"resources":null}}`)) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSpokeWithAgent(t, agent.Options{})
-			def := flow(applies(s.step(applying), `"before-" + parameters.text`, "")+`, {type: "dispatch"}`, "")
+			def := flow(applyStep(s.step(applyStepTemplate), `"before-" + parameters.text`, "")+`, {type: "dispatch"}`, "")
 			s.create(s.component("db", "r1", def, `{"text":"a"}`))
 			s.awaitHealth("db", "r1", true)
 			s.stopAgent()
@@ -51,7 +51,7 @@ func TestALostTrackerIsCompletedThoughAStepWritesItFirst(t *testing.T) {
 			s.dispatch("db", "r2", `{"text":"b"}`)
 			s.restartAgent()
 			s.awaitHealth("db", "r2", true)
-			s.wantThere("before-b", "db-config")
+			s.wantConfigMaps("before-b", "db-config")
 		})
 	}
 }

@@ -21,7 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// counted renders as many ConfigMaps as it is told to, and a Secret.
+// counted renders a number of ConfigMaps, and optionally a Secret.
 const counted = `
 import "list"
 
@@ -41,7 +41,7 @@ outputs: [
 ]
 `
 
-// ledger reads what the agent recorded of a Component, past every cache, or gives nil.
+// ledger reads a Component's tracker from the API server, or returns nil.
 func (s *spoke) ledger(name string) *tracker.Ledger {
 	s.t.Helper()
 	ledger, err := tracker.Read(context.Background(), s.client, object.Owner{Namespace: s.ns, Name: name})
@@ -57,7 +57,7 @@ func (s *spoke) configs() int {
 	return len(list.Items)
 }
 
-func TestComponentOfHundredsOfOutputs(t *testing.T) {
+func TestLargeTrackerIsCompressed(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("many", "r1", inline("counted", counted), `{"count":400}`))
 	s.awaitHealth("many", "r1", true)
@@ -66,14 +66,14 @@ func TestComponentOfHundredsOfOutputs(t *testing.T) {
 		t.Errorf("the tracker has %d bytes compressed, %d plain resources, and count %d", len(spec.Compressed), len(spec.Resources), spec.Count)
 	}
 	if ledger := s.ledger("many"); len(ledger.Resources) != 400 || s.configs() != 400 {
-		t.Errorf("%d resources are tracked, and %d are there, want 400", len(ledger.Resources), s.configs())
+		t.Errorf("%d resources are tracked, and %d exist, want 400", len(ledger.Resources), s.configs())
 	}
 
 	s.dispatch("many", "r2", `{"count":10}`)
 	s.awaitHealth("many", "r2", true)
 	spec = s.tracker("many").Spec
 	if len(spec.Compressed) != 0 || len(spec.Resources) != 10 || s.configs() != 10 {
-		t.Errorf("%d resources are tracked, and %d are there, want 10", len(spec.Resources), s.configs())
+		t.Errorf("%d resources are tracked, and %d exist, want 10", len(spec.Resources), s.configs())
 	}
 	s.deleteComponent("many")
 	if left := s.configs(); left != 0 || s.ledger("many") != nil {
@@ -81,7 +81,7 @@ func TestComponentOfHundredsOfOutputs(t *testing.T) {
 	}
 }
 
-func TestNoSecretGetsIntoTrackers(t *testing.T) {
+func TestTrackerContainsNoSecretData(t *testing.T) {
 	const marker = "marker-that-nobody-may-read"
 	s := newSpoke(t)
 	for name, count := range map[string]int{"plain": 3, "large": 300} {
@@ -98,7 +98,7 @@ func TestNoSecretGetsIntoTrackers(t *testing.T) {
 		testkit.Must(s.t, err)
 		for _, text := range []string{decoded, string(encoded)} {
 			if !strings.Contains(text, name) || strings.Contains(text, marker) {
-				t.Errorf("the tracker has what a Secret holds: %s", text)
+				t.Errorf("the tracker contains Secret data: %s", text)
 			}
 		}
 	}
@@ -112,12 +112,12 @@ func (s *spoke) patchTracker(name, patch string) error {
 	return s.client.Patch(s.t.Context(), ledger, client.RawPatch(types.MergePatchType, []byte(patch)))
 }
 
-func TestTrackerEntryRemovedByHandIsRecordedAgain(t *testing.T) {
+func TestRemovedTrackerEntryIsRestored(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("app", "r1", configDefinition(), `{"names":["a","b"]}`))
 	s.awaitHealth("app", "r1", true)
 	testkit.Must(s.t, s.patchTracker("app", `{"spec":{"resources":null}}`))
-	testkit.Until(s.t, patience, "both are recorded again", func() string {
+	testkit.Until(s.t, waitTimeout, "both are recorded again", func() string {
 		if n := len(s.tracker("app").Spec.Resources); n != 2 {
 			return fmt.Sprintf("%d are", n)
 		}
@@ -125,7 +125,7 @@ func TestTrackerEntryRemovedByHandIsRecordedAgain(t *testing.T) {
 	})
 }
 
-func TestTrackerEntryAddedByHandDeletesNothingForeign(t *testing.T) {
+func TestForeignTrackerEntryIsNotDeleted(t *testing.T) {
 	s := newSpoke(t)
 	foreign := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: "foreign"}}
 	s.create(foreign)
@@ -136,7 +136,7 @@ func TestTrackerEntryAddedByHandDeletesNothingForeign(t *testing.T) {
 	testkit.Must(s.t, s.patchTracker("app", fmt.Sprintf(`{"spec":{"resources":[{"version":"v1","kind":"ConfigMap","namespace":%[1]q,"name":"app-a"},
 		{"version":"v1","kind":"ConfigMap","namespace":%[1]q,"name":"foreign"},{"version":"v1","kind":"ConfigMap","namespace":%[1]q,"name":"other-a"},
 		{"group":"example.com","version":"v1","kind":"Unheard","name":"x"}]}}`, s.ns)))
-	testkit.Until(s.t, patience, "what is not the Component's leaves its tracker", func() string {
+	testkit.Until(s.t, waitTimeout, "the foreign entries are dropped", func() string {
 		if n := len(s.tracker("app").Spec.Resources); n != 1 {
 			return fmt.Sprintf("it has %d", n)
 		}
@@ -156,13 +156,13 @@ func TestDamagedTrackerIsRebuilt(t *testing.T) {
 	s.awaitHealth("app", "r1", true)
 	want := s.tracker("app").Spec
 	testkit.Must(s.t, s.patchTracker("app", `{"spec":{"resources":null,"compressed":"aGVsbG8="}}`))
-	testkit.Until(s.t, patience, "the tracker is as before", func() string {
+	testkit.Until(s.t, waitTimeout, "the tracker is as before", func() string {
 		if now := s.tracker("app").Spec; len(now.Resources) != 2 || len(now.Compressed) != 0 || now.RenderHash != want.RenderHash {
 			return pretty(now)
 		}
 		return ""
 	})
-	testkit.Until(s.t, patience, "an event tells of it", func() string {
+	testkit.Until(s.t, waitTimeout, "an event reports the repair", func() string {
 		events := &corev1.EventList{}
 		testkit.Must(s.t, s.client.List(t.Context(), events, client.InNamespace(s.ns)))
 		for _, event := range events.Items {
@@ -177,8 +177,8 @@ func TestDamagedTrackerIsRebuilt(t *testing.T) {
 	}
 }
 
-// Whatever becomes of the tracker while nobody looks, what the agent applied is found again, and nothing that only looks like it.
-func TestWhatATrackerForgetsIsFoundAgain(t *testing.T) {
+// If the tracker is lost while the agent is down, the applied objects are recovered, but not a user's copies of them.
+func TestLostTrackerIsRecovered(t *testing.T) {
 	for name, forget := range map[string]func(*spoke){
 		"deleted": func(s *spoke) { testkit.Must(s.t, s.client.Delete(s.t.Context(), s.tracker("app"))) },
 		"emptied": func(s *spoke) {
@@ -201,9 +201,9 @@ func TestWhatATrackerForgetsIsFoundAgain(t *testing.T) {
 			s.dispatch("app", "r2", `{"names":["a"]}`)
 			s.restartAgent()
 			s.awaitHealth("app", "r2", true)
-			testkit.Until(s.t, patience, "what is not rendered any more is gone", func() string {
+			testkit.Until(s.t, waitTimeout, "the removed output is pruned", func() string {
 				if s.object("v1", "ConfigMap", "app-b") != nil {
-					return "it is there"
+					return "it still exists"
 				}
 				return ""
 			})
@@ -211,17 +211,17 @@ func TestWhatATrackerForgetsIsFoundAgain(t *testing.T) {
 			testkit.Must(s.t, s.client.Delete(t.Context(), s.get("app")))
 			s.awaitGone("app")
 			if s.object("v1", "ConfigMap", "app-a") != nil {
-				t.Error("what the forgotten tracker named is left")
+				t.Error("an object of the lost tracker was not deleted")
 			}
 			if s.object("v1", "ConfigMap", "copy") == nil {
-				t.Error("a copy that somebody made is gone")
+				t.Error("the user's copy was deleted")
 			}
 		})
 	}
 }
 
-// How an object is to be kept is written on the object too.
-func TestWhatIsFoundAgainIsKeptAsItWas(t *testing.T) {
+// The retain policy is recovered from the object's annotation.
+func TestRecoveredObjectKeepsRetainPolicy(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	kept := fmt.Sprintf(`{apiVersion: v1, kind: ConfigMap, metadata: {name: kept, annotations: {%s: %s}}, data: {text: one}}`,
 		corev1alpha1.GCStrategyAnnotation, corev1alpha1.GCRetain)
@@ -236,15 +236,15 @@ func TestWhatIsFoundAgainIsKeptAsItWas(t *testing.T) {
 	s.wantText("kept", "one")
 }
 
-// What could not even be decoded by clients never gets in.
-func TestMeaninglessTrackersAreRefused(t *testing.T) {
+// The CRD's validation rejects trackers that clients could not decode.
+func TestInvalidTrackersAreRejected(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("app", "r1", configDefinition(), `{"names":["a"]}`))
 	s.awaitHealth("app", "r1", true)
 	for name, patch := range map[string]string{
-		"no base64":           `{"spec":{"resources":null,"compressed":"$$$"}}`,
-		"two lists":           `{"spec":{"compressed":"aGVsbG8="}}`,
-		"an entry of no kind": `{"spec":{"resources":[{"version":"v1","kind":"","name":"x"}]}}`,
+		"no base64":     `{"spec":{"resources":null,"compressed":"$$$"}}`,
+		"two lists":     `{"spec":{"compressed":"aGVsbG8="}}`,
+		"an empty kind": `{"spec":{"resources":[{"version":"v1","kind":"","name":"x"}]}}`,
 	} {
 		if err := s.patchTracker("app", patch); !apierrors.IsInvalid(err) {
 			t.Errorf("%s: got %v, want it to be invalid", name, err)
@@ -252,7 +252,7 @@ func TestMeaninglessTrackersAreRefused(t *testing.T) {
 	}
 }
 
-// A finalizer that somebody puts on a tracker holds up the tracker alone, and one of the same name is used again.
+// A foreign finalizer on a tracker blocks only the tracker, which a Component of the same name reuses.
 func TestFinalizerOnTrackerDoesNoHarm(t *testing.T) {
 	s := newSpoke(t)
 	for _, revision := range []string{"r1", "r2"} {

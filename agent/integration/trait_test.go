@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// gated is a component that is healthy when its ConfigMap says so.
+// gated takes its health from the parameter up.
 const gated = `
 parameters: {text: string, up: *true | bool}
 outputs: [{name: "config", value: {apiVersion: "v1", kind: "ConfigMap", metadata: name: context.name + "-config", data: {text: parameters.text}}}]
@@ -22,9 +22,9 @@ isHealthy: parameters.up
 `
 
 const (
-	shout   = "import \"strings\"\nphase: \"pre\"\npatch: properties: text: strings.ToUpper(context.parameters.text)"
-	stamp   = "parameters: value: string\npatch: outputs: [{name: \"config\", value: data: stamp: parameters.value}]"
-	epitaph = "outputs: [{name: \"after\", value: {apiVersion: \"v1\", kind: \"ConfigMap\", metadata: name: context.name + \"-after\", data: text: context.outputs.config.data.text}}]"
+	shout    = "import \"strings\"\nphase: \"pre\"\npatch: properties: text: strings.ToUpper(context.parameters.text)"
+	stamp    = "parameters: value: string\npatch: outputs: [{name: \"config\", value: data: stamp: parameters.value}]"
+	postCopy = "outputs: [{name: \"after\", value: {apiVersion: \"v1\", kind: \"ConfigMap\", metadata: name: context.name + \"-after\", data: text: context.outputs.config.data.text}}]"
 )
 
 func (s *spoke) trait(name string, phase string, source string) *corev1alpha1.TraitDefinition {
@@ -34,16 +34,16 @@ func (s *spoke) trait(name string, phase string, source string) *corev1alpha1.Tr
 	return def
 }
 
-func traits(of ...corev1alpha1.ComponentTrait) []corev1alpha1.ComponentTrait { return of }
+func traits(list ...corev1alpha1.ComponentTrait) []corev1alpha1.ComponentTrait { return list }
 
-func TestTraitsOfAStandaloneComponent(t *testing.T) {
+func TestStandaloneComponentTraits(t *testing.T) {
 	s := newSpoke(t)
 	def := &corev1alpha1.ComponentDefinition{ObjectMeta: metav1.ObjectMeta{Name: s.ns + "-gated"}}
 	def.Spec.Files = map[string]string{"template.cue": gated}
 	s.create(def)
-	pre, during, post := s.trait("shout", "", shout), s.trait("stamp", "default", stamp), s.trait("after", "post", epitaph)
-	for _, one := range []*corev1alpha1.TraitDefinition{pre, during, post} {
-		s.create(one)
+	pre, during, post := s.trait("shout", "", shout), s.trait("stamp", "default", stamp), s.trait("after", "post", postCopy)
+	for _, traitDef := range []*corev1alpha1.TraitDefinition{pre, during, post} {
+		s.create(traitDef)
 	}
 	component := s.component("app", "", configDefinition(), `{"text":"hello"}`)
 	component.Spec.Type, component.Spec.DefinitionSnapshot = def.Name, nil
@@ -58,43 +58,43 @@ func TestTraitsOfAStandaloneComponent(t *testing.T) {
 		t.Errorf("the ConfigMap has %v", got)
 	}
 	if got := s.configData("app-after"); got["text"] != "HELLO" {
-		t.Errorf("what the post trait adds has %v", got)
+		t.Errorf("the post trait's object has %v", got)
 	}
 
 	t.Log("a changed trait definition reaches the Component")
 	before := during.DeepCopy()
 	during.Spec.Files["template.cue"] = strings.Replace(stamp, "stamp:", "mark:", 1)
 	testkit.Must(s.t, s.client.Patch(t.Context(), during, client.MergeFrom(before)))
-	testkit.Until(s.t, patience, "the ConfigMap has the new field", func() string {
+	testkit.Until(s.t, waitTimeout, "the ConfigMap has the new field", func() string {
 		if got := s.configData("app-config"); got["mark"] != "one" || got["stamp"] != "" {
 			return pretty(got)
 		}
 		return ""
 	})
 
-	t.Log("what was added stays while the Component is not healthy, and leaves with its trait")
+	t.Log("a post trait's object stays while the Component is unhealthy, and is pruned with the trait")
 	s.edit("app", func(c *corev1alpha1.Component) {
 		c.Spec.Properties = &runtime.RawExtension{Raw: []byte(`{"text":"hello","up":false}`)}
 	})
 	s.awaitReason("app", condition.Ready, condition.ReasonUnhealthy)
 	if s.configData("app-after") == nil {
-		t.Error("what the post trait added is gone")
+		t.Error("the post trait's object is gone")
 	}
 	s.edit("app", func(c *corev1alpha1.Component) { c.Spec.Traits = c.Spec.Traits[:2] })
-	testkit.Until(s.t, patience, "what the post trait added is gone", func() string {
+	testkit.Until(s.t, waitTimeout, "the post trait's object is gone", func() string {
 		if s.configData("app-after") != nil {
 			return "it is still there"
 		}
 		return ""
 	})
-	for _, one := range []*corev1alpha1.TraitDefinition{pre, during, post} {
-		testkit.Must(s.t, s.client.Delete(t.Context(), one))
+	for _, traitDef := range []*corev1alpha1.TraitDefinition{pre, during, post} {
+		testkit.Must(s.t, s.client.Delete(t.Context(), traitDef))
 	}
 	s.awaitReason("app", condition.Rendered, condition.ReasonDefinitionNotFound)
 	testkit.Must(s.t, s.client.Delete(t.Context(), def))
 }
 
-func TestTraitsOfADispatchedComponent(t *testing.T) {
+func TestDispatchedComponentTraits(t *testing.T) {
 	s := newSpoke(t)
 	component := s.component("app", "r1", inline("gated", gated), `{"text":"hello"}`)
 	component.Spec.Traits = traits(
@@ -114,7 +114,7 @@ func TestTraitsOfADispatchedComponent(t *testing.T) {
 	}
 	s.edit("app", func(c *corev1alpha1.Component) {
 		c.Spec.Revision = "r2"
-		c.Spec.DefinitionSnapshot.Traits = append(c.Spec.DefinitionSnapshot.Traits, snapshot("after", "post", epitaph))
+		c.Spec.DefinitionSnapshot.Traits = append(c.Spec.DefinitionSnapshot.Traits, snapshot("after", "post", postCopy))
 	})
 	s.awaitHealth("app", "r2", true)
 	s.awaitReason("app", condition.Ready, condition.ReasonReady)
@@ -125,7 +125,7 @@ func TestTraitsOfADispatchedComponent(t *testing.T) {
 	t.Log("a post trait that fails leaves the Component healthy, and says so")
 	s.edit("app", func(c *corev1alpha1.Component) {
 		c.Spec.Revision = "r3"
-		c.Spec.DefinitionSnapshot.Traits[1] = snapshot("after", "post", strings.Replace(epitaph, "config.data", "confog.data", 1))
+		c.Spec.DefinitionSnapshot.Traits[1] = snapshot("after", "post", strings.Replace(postCopy, "config.data", "confog.data", 1))
 	})
 	s.awaitHealth("app", "r3", true)
 	failed := s.awaitReason("app", condition.Ready, condition.ReasonTraitFailed)
@@ -136,8 +136,8 @@ func TestTraitsOfADispatchedComponent(t *testing.T) {
 	}
 }
 
-// Of two renderings of one object that both are applied, each would undo the other for ever.
-func TestAPostTraitCannotRenderAnObjectOfItsComponent(t *testing.T) {
+// Two renderings of one object would overwrite each other forever.
+func TestPostTraitCannotOverwriteOutput(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	component := s.component("app", "r1", inline("v1", `"v1": type: "component"
 template: output: {apiVersion: "v1", kind: "ConfigMap", metadata: name: "app-config", data: text: "component"}
@@ -160,8 +160,8 @@ template: output: {apiVersion: "v1", kind: "ConfigMap", metadata: name: "app-con
 	}
 }
 
-// Definitions of KubeVela v1 run in the agent as they are.
-func TestComponentOfKubeVelasShape(t *testing.T) {
+// KubeVela v1 definitions run unmodified.
+func TestKubeVelaV1Definition(t *testing.T) {
 	s := newSpoke(t)
 	component := s.component("app", "r1", inline("v1", `"v1": {
 	type: "component"

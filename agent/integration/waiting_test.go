@@ -16,8 +16,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// What waits for somebody else by its nature holds up nobody: who uses it may depend on its Component.
-func TestWhatWaitsForItsUserIsHealthy(t *testing.T) {
+// An object that waits for a consumer by design is healthy, because that consumer may depend on its Component.
+func TestObjectsThatWaitByDesignAreHealthy(t *testing.T) {
 	s := newSpoke(t)
 	for name, mode := range map[string]storagev1.VolumeBindingMode{
 		"later": storagev1.VolumeBindingWaitForFirstConsumer, "at-once": storagev1.VolumeBindingImmediate,
@@ -39,7 +39,7 @@ func TestWhatWaitsForItsUserIsHealthy(t *testing.T) {
 		healthy bool
 	}{
 		"a claim that is bound on first use": {claim("later"), true},
-		"a claim that is bound at once":      {claim("at-once"), false},
+		"a claim that is bound immediately":  {claim("at-once"), false},
 		"a suspended Job":                    {`{apiVersion: batch/v1, kind: Job, metadata: {name: queued}, spec: {suspend: true, ` + pods + `}}`, true},
 		"a Pod with a scheduling gate": {`{apiVersion: v1, kind: Pod, metadata: {name: gated},
   spec: {schedulingGates: [{name: example.com/quota}], containers: [{name: main, image: "app:1"}]}}`, true},
@@ -52,12 +52,12 @@ func TestWhatWaitsForItsUserIsHealthy(t *testing.T) {
 	}
 }
 
-// Whoever describes a Component finds why its pods do not start, and needs to look no further.
-func TestTheConditionNamesWhyAPodDoesNotStart(t *testing.T) {
+// The Component's conditions explain why its pods do not start.
+func TestConditionsExplainPodFailure(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("web", "r1", inline("frozen", frozen), `{"image":"nowhere.example.com/app:1","freeze":true}`))
 	var pod corev1.Pod
-	testkit.Until(s.t, patience, "there is a pod", func() string {
+	testkit.Until(s.t, waitTimeout, "there is a pod", func() string {
 		pods := &corev1.PodList{}
 		testkit.Must(s.t, s.client.List(t.Context(), pods, client.InNamespace(s.ns)))
 		if len(pods.Items) == 0 {
@@ -73,9 +73,9 @@ func TestTheConditionNamesWhyAPodDoesNotStart(t *testing.T) {
 	}}
 	testkit.Must(s.t, s.client.Status().Patch(t.Context(), &pod, client.MergeFrom(before)))
 	for _, typ := range []string{condition.Healthy, condition.Ready} {
-		testkit.Until(s.t, patience, "condition "+typ+" names the reason", func() string {
-			for _, one := range s.get("web").Status.Conditions {
-				if one.Type == typ && strings.Contains(one.Message, "ImagePullBackOff") && strings.Contains(one.Message, pod.Name) {
+		testkit.Until(s.t, waitTimeout, "condition "+typ+" names the reason", func() string {
+			for _, cond := range s.get("web").Status.Conditions {
+				if cond.Type == typ && strings.Contains(cond.Message, "ImagePullBackOff") && strings.Contains(cond.Message, pod.Name) {
 					return ""
 				}
 			}

@@ -18,8 +18,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// flowing is a component with a workflow. Its ConfigMap shows what the template sees of the workflow's state.
-const flowing = `
+// flowTemplate writes the workflow state that it sees to a ConfigMap.
+const flowTemplate = `
 parameters: {text: string, hold: *false | bool, fail: *false | bool}
 outputs: [{name: "config", value: {apiVersion: "v1", kind: "ConfigMap", metadata: name: context.name + "-config", data: {
 	text:  parameters.text
@@ -30,27 +30,27 @@ outputs: [{name: "config", value: {apiVersion: "v1", kind: "ConfigMap", metadata
 isHealthy: true
 `
 
-// job is a step that runs a container.
+// job returns a run-job step.
 func job(name, command string) string {
 	return fmt.Sprintf(`{type: "run-job", name: %q, properties: {image: "tool:1", command: [%s]}}`, name, command)
 }
 
-// flow is a definition with the workflow blocks create and delete.
-func flow(create, undo string) definition.Definition {
-	def := inline("flow", flowing)
-	def.Files["workflow.cue"] = "workflow: {\n\tcreate: [" + create + "]\n\tdelete: [" + undo + "]\n}\n"
+// flow returns a definition with create and delete workflows.
+func flow(createSteps, deleteSteps string) definition.Definition {
+	def := inline("flow", flowTemplate)
+	def.Files["workflow.cue"] = "workflow: {\n\tcreate: [" + createSteps + "]\n\tdelete: [" + deleteSteps + "]\n}\n"
 	return def
 }
 
-// jobs are the Jobs in the namespace of the test, by the name of their step.
+// jobs returns the Jobs in the test's namespace, by step name.
 func (s *spoke) jobs() map[string][]batchv1.Job {
 	s.t.Helper()
 	list := &batchv1.JobList{}
 	testkit.Must(s.t, s.client.List(s.t.Context(), list, client.InNamespace(s.ns)))
 	jobs := map[string][]batchv1.Job{}
-	for _, one := range list.Items {
-		step := one.Annotations["workflow.wheelwright.dev/step"]
-		jobs[step] = append(jobs[step], one)
+	for _, item := range list.Items {
+		step := item.Annotations["workflow.wheelwright.dev/step"]
+		jobs[step] = append(jobs[step], item)
 	}
 	return jobs
 }
@@ -66,15 +66,15 @@ func (s *spoke) wantJobs(want map[string]int) {
 	}
 }
 
-// ask puts a request to the workflow of a Component.
-func (s *spoke) ask(name, request string) {
+// requestWorkflow sets the workflow request annotation of a Component.
+func (s *spoke) requestWorkflow(name, request string) {
 	s.t.Helper()
 	s.edit(name, func(c *corev1alpha1.Component) {
 		metav1.SetMetaDataAnnotation(&c.ObjectMeta, corev1alpha1.WorkflowRequestAnnotation, request)
 	})
 }
 
-func TestAWorkflowRunsOncePerEvent(t *testing.T) {
+func TestWorkflowRunsOncePerChange(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	def := flow(strings.Join([]string{
 		`if context.event == "create" || context.paramsChanged {` + job("migrate", "context.parameters.text") + `}`,
@@ -92,7 +92,7 @@ func TestAWorkflowRunsOncePerEvent(t *testing.T) {
 	for _, version := range s.record.statuses("db") {
 		health := version.Status.Health
 		if version.Status.Lifecycle != nil && !version.Status.Lifecycle.Completed && len(health) > 0 {
-			t.Errorf("health is told while the event runs: %s", pretty(version.Status))
+			t.Errorf("health is reported while the workflow runs: %s", pretty(version.Status))
 		}
 	}
 
@@ -101,7 +101,7 @@ func TestAWorkflowRunsOncePerEvent(t *testing.T) {
 	s.awaitHealth("db", "r2", true)
 	s.restartAgent()
 	s.patch("v1", "ConfigMap", "db-config", `{"data":{"job":"drifted"}}`)
-	testkit.Until(s.t, patience, "the drift is corrected", func() string {
+	testkit.Until(s.t, waitTimeout, "the drift is corrected", func() string {
 		return cmp.Diff(map[string]string{"text": "a", "event": "create", "job": first, "late": "a"}, s.configData("db-config"))
 	})
 	s.wantJobs(map[string]int{"migrate": 1})
@@ -119,7 +119,7 @@ func TestAWorkflowRunsOncePerEvent(t *testing.T) {
 	}
 }
 
-func TestASettledWorkflowCostsNothing(t *testing.T) {
+func TestSettledWorkflowWritesOnlyStatus(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	s.create(s.component("db", "r1", flow(job("migrate", `"up"`), ""), `{"text":"a"}`))
 	s.awaitHealth("db", "r1", true)
@@ -134,7 +134,7 @@ func TestASettledWorkflowCostsNothing(t *testing.T) {
 	}
 }
 
-// awaitStill waits until the Component has not been written to for twenty readings in a row.
+// awaitStill waits until the Component is unchanged for twenty consecutive polls.
 func (s *spoke) awaitStill(name string) {
 	s.t.Helper()
 	for last, same := "", 0; same < 20; same++ {
@@ -144,7 +144,7 @@ func (s *spoke) awaitStill(name string) {
 	}
 }
 
-func TestAWorkflowKeepsNoSecrets(t *testing.T) {
+func TestWorkflowStateIsRedacted(t *testing.T) {
 	const password = "hunter2hunter2"
 	s := newSpoke(t)
 	s.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: "database"}, StringData: map[string]string{"password": password}})
@@ -160,13 +160,13 @@ func TestAWorkflowKeepsNoSecrets(t *testing.T) {
 	s.wantConfig("db-config", map[string]string{"text": password, "event": "create", "late": "[redacted]"})
 	for _, version := range s.record.statuses("db") {
 		if strings.Contains(pretty(version), password) {
-			t.Errorf("the Secret's value shows: %s", pretty(version))
+			t.Errorf("the Secret's value leaked: %s", pretty(version))
 		}
 	}
 }
 
-// A step of one's own is found by name, and acts with the agent's client.
-func TestAStepDefinition(t *testing.T) {
+// A custom step is found by name, and uses the agent's client.
+func TestCustomStepDefinition(t *testing.T) {
 	s := newSpoke(t)
 	step := &corev1alpha1.WorkflowStepDefinition{ObjectMeta: metav1.ObjectMeta{Name: s.ns + "-note"}}
 	step.Spec.Files = map[string]string{"template.cue": `
@@ -184,23 +184,23 @@ apply: kube.#Apply & {$params: value: {
 	testkit.Must(s.t, s.client.Delete(t.Context(), step))
 }
 
-// A migration must not begin before the database that it is for is there.
-func TestAStandaloneComponentBeginsItsWorkflowAfterItsDependencies(t *testing.T) {
+// A migration must not start before its database exists.
+func TestWorkflowWaitsForDependencies(t *testing.T) {
 	s := newSpoke(t)
-	waits := s.component("app", "", flow(job("migrate", `"up"`), ""), `{"text":"a"}`)
-	waits.Spec.DependsOn = []corev1alpha1.Dependency{{Name: "db"}}
-	s.create(waits)
+	dependent := s.component("app", "", flow(job("migrate", `"up"`), ""), `{"text":"a"}`)
+	dependent.Spec.DependsOn = []corev1alpha1.Dependency{{Name: "db"}}
+	s.create(dependent)
 	s.awaitReason("app", condition.Applied, condition.ReasonWaitingForDependency)
 	s.wantJobs(map[string]int{})
-	if event := s.get("app").Status.Lifecycle; event != nil {
-		t.Errorf("an event has begun: %s", pretty(event))
+	if change := s.get("app").Status.Lifecycle; change != nil {
+		t.Errorf("a change has started: %s", pretty(change))
 	}
 	s.create(s.component("db", "", inline("consumer", consumer), `{"text":"x"}`))
 	s.awaitReason("app", condition.Ready, condition.ReasonReady)
 	s.wantJobs(map[string]int{"migrate": 1})
 }
 
-func TestStepsSeeTheParametersAfterPreTraits(t *testing.T) {
+func TestStepsSeeParametersAfterPreTraits(t *testing.T) {
 	s := newSpoke(t)
 	component := s.component("db", "r1", flow(job("migrate", "context.parameters.text, context.params.target.text"), ""), `{"text":"a"}`)
 	component.Spec.Traits = traits(corev1alpha1.ComponentTrait{Type: "shout"})
@@ -210,7 +210,7 @@ func TestStepsSeeTheParametersAfterPreTraits(t *testing.T) {
 	s.create(component)
 	s.awaitHealth("db", "r1", true)
 	if diff := cmp.Diff([]string{"A", "a"}, s.jobs()["migrate"][0].Spec.Template.Spec.Containers[0].Command); diff != "" {
-		t.Errorf("what the step was given (-want +got):\n%s", diff)
+		t.Errorf("the step's command (-want +got):\n%s", diff)
 	}
 	s.wantConfig("db-config", map[string]string{"text": "A", "event": "create"})
 }

@@ -28,7 +28,7 @@ func (s *spoke) createRun(name, steps string) {
 func (s *spoke) awaitRun(name, reason, text string) *corev1alpha1.WorkflowRun {
 	s.t.Helper()
 	run := &corev1alpha1.WorkflowRun{}
-	testkit.Until(s.t, patience, fmt.Sprintf("WorkflowRun %s has reason %s and says %q", name, reason, text), func() string {
+	testkit.Until(s.t, waitTimeout, fmt.Sprintf("WorkflowRun %s has reason %s and says %q", name, reason, text), func() string {
 		if err := s.client.Get(s.t.Context(), client.ObjectKey{Namespace: s.ns, Name: name}, run); err != nil {
 			return err.Error()
 		}
@@ -40,7 +40,7 @@ func (s *spoke) awaitRun(name, reason, text string) *corev1alpha1.WorkflowRun {
 	return run
 }
 
-func (s *spoke) askRun(name, request string) {
+func (s *spoke) requestRun(name, request string) {
 	s.t.Helper()
 	s.patch(corev1alpha1.GroupVersion.String(), "WorkflowRun", name, fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, corev1alpha1.WorkflowRequestAnnotation, request))
 }
@@ -48,7 +48,7 @@ func (s *spoke) askRun(name, request string) {
 // The parts share one agent: it runs the WorkflowRuns of all namespaces, so no other test may enable them.
 func TestWorkflowRuns(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{WorkflowRuns: true})
-	apply := s.step(applying)
+	apply := s.step(applyStepTemplate)
 
 	t.Log("each step runs once, also across a restart of the agent")
 	s.createRun("once", `[
@@ -57,7 +57,7 @@ func TestWorkflowRuns(t *testing.T) {
 		{name: record, type: `+apply+`, properties: {name: done}, inputs: [{from: job, parameterKey: text}]}]`)
 	run := s.awaitRun("once", condition.ReasonWorkflowSuspended, "")
 	s.restartAgent()
-	s.askRun("once", "resume/1")
+	s.requestRun("once", "resume/1")
 	s.awaitRun("once", condition.ReasonWorkflowSucceeded, "")
 	s.wantJobs(map[string]int{"migrate": 1})
 	job := s.jobs()["migrate"][0]
@@ -65,7 +65,7 @@ func TestWorkflowRuns(t *testing.T) {
 	if len(job.OwnerReferences) != 1 || job.OwnerReferences[0].UID != run.UID || job.Labels[corev1alpha1.ComponentUIDLabel] != "" {
 		t.Errorf("the Job has %s", pretty(job.ObjectMeta))
 	}
-	s.askRun("once", "restart:suspend/2")
+	s.requestRun("once", "restart:suspend/2")
 	run = s.awaitRun("once", condition.ReasonWorkflowSuspended, "")
 	s.wantJobs(map[string]int{"migrate": 1})
 
@@ -95,17 +95,17 @@ func TestWorkflowRuns(t *testing.T) {
 	s.create(s.component("shop", "r1", inline("shop", `parameters: {}
 outputs: [{name: "run", value: {apiVersion: "core.wheelwright.dev/v1alpha1", kind: "WorkflowRun", metadata: name: "delivered", spec: {
 	serviceAccountName: "limited"
-	steps: [`+applies(apply, `"by-run"`, "")+`]
+	steps: [`+applyStep(apply, `"by-run"`, "")+`]
 }}}]`), `{}`))
 	s.awaitRun("delivered", condition.ReasonWorkflowRunning, "bind ServiceAccount "+s.ns+"/limited")
-	s.askRun("delivered", "terminate/1")
+	s.requestRun("delivered", "terminate/1")
 	s.awaitRun("delivered", condition.ReasonWorkflowTerminated, "")
 	s.awaitHealth("shop", "r1", false)
 	if s.configData("by-run") != nil || s.configData("never") != nil {
-		t.Error("a step has run that must not")
+		t.Error("a step ran unexpectedly")
 	}
 	s.allow("limited", "configmaps")
-	s.askRun("delivered", "restart/2")
+	s.requestRun("delivered", "restart/2")
 	s.awaitHealth("shop", "r1", true)
 	s.wantConfig("by-run", map[string]string{"text": ""})
 }

@@ -11,11 +11,11 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-const settled = `{"image":"nginx:1.27","config":{"greeting":"hello"}}`
+const webProperties = `{"image":"nginx:1.27","config":{"greeting":"hello"}}`
 
 func TestChangeOfContentCostsThreeWrites(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
-	s.create(s.component("web", "r1", webservice(t), settled))
+	s.create(s.component("web", "r1", webservice(t), webProperties))
 	s.awaitHealth("web", "r1", true)
 	s.awaitQuiet("web")
 	s.calls().take()
@@ -35,12 +35,12 @@ func TestChangeOfContentCostsThreeWrites(t *testing.T) {
 
 func TestRevisionWithoutChangeIsEchoed(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
-	s.create(s.component("web", "r1", webservice(t), settled))
+	s.create(s.component("web", "r1", webservice(t), webProperties))
 	s.awaitHealth("web", "r1", true)
 	s.awaitQuiet("web")
 	s.calls().take()
 
-	s.dispatch("web", "r2", settled)
+	s.dispatch("web", "r2", webProperties)
 	s.awaitHealth("web", "r2", true)
 	s.awaitQuiet("web")
 	want := []string{"PATCH /apis/core.wheelwright.dev/v1alpha1/namespaces/" + s.ns + "/components/web/status"}
@@ -49,13 +49,13 @@ func TestRevisionWithoutChangeIsEchoed(t *testing.T) {
 	}
 }
 
-// A revision without a change makes the new agent pass over each Component and say so, which is all that it writes.
+// A revision without a change forces the new agent to reconcile each Component. It must write only the status.
 func TestRestartWritesNothing(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	names := []string{"web-0", "web-1", "web-2", "web-3", "web-4"}
 	before := map[string]map[string]string{}
 	for _, name := range names {
-		s.create(s.component(name, "r1", webservice(t), settled))
+		s.create(s.component(name, "r1", webservice(t), webProperties))
 	}
 	for _, name := range names {
 		s.awaitHealth(name, "r1", true)
@@ -66,7 +66,7 @@ func TestRestartWritesNothing(t *testing.T) {
 	s.restartAgent()
 	var want []string
 	for _, name := range names {
-		s.dispatch(name, "r2", settled)
+		s.dispatch(name, "r2", webProperties)
 		s.awaitHealth(name, "r2", true)
 		s.awaitQuiet(name)
 		want = append(want, "PATCH /apis/core.wheelwright.dev/v1alpha1/namespaces/"+s.ns+"/components/"+name+"/status")
@@ -83,15 +83,15 @@ func TestRestartWritesNothing(t *testing.T) {
 	}
 }
 
-func TestDriftWhileTheAgentIsDownIsCorrected(t *testing.T) {
+func TestDriftIsCorrectedAfterRestart(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
-	s.create(s.component("web", "r1", webservice(t), settled))
+	s.create(s.component("web", "r1", webservice(t), webProperties))
 	s.awaitHealth("web", "r1", true)
 	s.stopAgent()
 	s.patch("v1", "ConfigMap", "web-config", `{"data":{"greeting":"drifted"}}`)
 	s.patch("v1", "Service", "web", `{"spec":{"selector":{"more":"drifted"}}}`)
 	s.startAgent()
-	testkit.Until(s.t, patience, "the drift is corrected", func() string {
+	testkit.Until(s.t, waitTimeout, "the drift is corrected", func() string {
 		_, drifted, err := unstructured.NestedString(s.object("v1", "Service", "web").Object, "spec", "selector", "more")
 		testkit.Must(s.t, err)
 		return cmp.Diff(map[string]string{"greeting": "hello"}, s.configData("web-config")) + cmp.Diff(false, drifted)
@@ -100,27 +100,27 @@ func TestDriftWhileTheAgentIsDownIsCorrected(t *testing.T) {
 
 func TestForeignLabelsAreLeftAlone(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
-	s.create(s.component("web", "r1", webservice(t), settled))
+	s.create(s.component("web", "r1", webservice(t), webProperties))
 	s.awaitHealth("web", "r1", true)
 	s.awaitQuiet("web")
 	s.calls().take()
-	// A label of somebody else on an owned object is an event, and none of the agent's business.
+	// A foreign label on an owned object triggers a reconcile, but is not drift.
 	note := `{"metadata":{"labels":{"example.com/note":"hello"}}}`
 	s.patch("v1", "Service", "web", note)
 	s.patch("apps/v1", "Deployment", "web", note)
 	s.awaitQuiet("web")
 	for _, call := range s.calls().take() {
-		// A Service has no generation, so that any change of it has to be looked at by applying once.
+		// A Service has no generation, so any change costs one apply.
 		if !strings.HasSuffix(call, "/services/web") {
 			t.Errorf("unneeded call: %s", call)
 		}
 	}
 	if got := s.object("v1", "Service", "web").GetLabels()["example.com/note"]; got != "hello" {
-		t.Error("the label of somebody else was taken away")
+		t.Error("the foreign label was removed")
 	}
 }
 
-// awaitQuiet waits until nothing of the Component has changed for twenty readings in a row.
+// awaitQuiet waits until the Component and its objects are unchanged for twenty consecutive polls.
 func (s *spoke) awaitQuiet(name string) {
 	s.t.Helper()
 	for last, same := "", 0; same < 20; {
@@ -133,7 +133,7 @@ func (s *spoke) awaitQuiet(name string) {
 	}
 }
 
-// versions has the resource versions of a web service, all that it owns, and its tracker.
+// versions returns the resource versions of a webservice Component, its objects and its tracker.
 func (s *spoke) versions(name string) map[string]string {
 	s.t.Helper()
 	return map[string]string{

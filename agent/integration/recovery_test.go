@@ -27,7 +27,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// gadgets is a custom kind of a group of its own.
+// gadgets manages a custom kind whose group is unique to the test.
 type gadgets struct {
 	s     *spoke
 	group string
@@ -50,7 +50,7 @@ func (g gadgets) definition() *apiextensionsv1.CustomResourceDefinition {
 }
 
 func (g gadgets) install() {
-	testkit.Until(g.s.t, patience, "an earlier CRD is not being deleted", func() string {
+	testkit.Until(g.s.t, waitTimeout, "an earlier CRD is not being deleted", func() string {
 		earlier := &metav1.PartialObjectMetadata{}
 		earlier.SetGroupVersionKind(apiextensionsv1.SchemeGroupVersion.WithKind("CustomResourceDefinition"))
 		testkit.Must(g.s.t, client.IgnoreNotFound(g.s.client.Get(g.s.t.Context(), client.ObjectKeyFromObject(g.definition()), earlier)))
@@ -59,7 +59,7 @@ func (g gadgets) install() {
 		}
 		return ""
 	})
-	_, err := envtest.InstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{g.definition()}, MaxTime: patience})
+	_, err := envtest.InstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{g.definition()}, MaxTime: waitTimeout})
 	testkit.Must(g.s.t, err)
 }
 
@@ -67,22 +67,22 @@ func (g gadgets) uninstall() {
 	testkit.Must(g.s.t, envtest.UninstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{g.definition()}}))
 }
 
-// serveOnly serves gadgets at another version than v1, as an operator does that has moved on.
+// serveOnly replaces v1 with another served version, as an operator upgrade may.
 func (g gadgets) serveOnly(version string) {
 	moved := g.definition()
 	next := *moved.Spec.Versions[0].DeepCopy()
 	next.Name, next.Storage = version, false
 	moved.Spec.Versions[0].Served = false
 	moved.Spec.Versions = append(moved.Spec.Versions, next)
-	_, err := envtest.InstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{moved}, MaxTime: patience})
+	_, err := envtest.InstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{moved}, MaxTime: waitTimeout})
 	testkit.Must(g.s.t, err)
-	testkit.Until(g.s.t, patience, "v1 is not served", func() string {
+	testkit.Until(g.s.t, waitTimeout, "v1 is not served", func() string {
 		_, err := g.s.client.RESTMapper().RESTMapping(schema.GroupKind{Group: g.group, Kind: "Gadget"}, version)
 		gone := &unstructured.Unstructured{}
 		gone.SetGroupVersionKind(schema.GroupVersionKind{Group: g.group, Version: "v1", Kind: "Gadget"})
-		read := g.s.client.Get(g.s.t.Context(), client.ObjectKey{Namespace: g.s.ns, Name: "first"}, gone)
-		if err != nil || !apierrors.IsNotFound(read) && !meta.IsNoMatchError(read) {
-			return fmt.Sprint(err, read)
+		readErr := g.s.client.Get(g.s.t.Context(), client.ObjectKey{Namespace: g.s.ns, Name: "first"}, gone)
+		if err != nil || !apierrors.IsNotFound(readErr) && !meta.IsNoMatchError(readErr) {
+			return fmt.Sprint(err, readErr)
 		}
 		return ""
 	})
@@ -92,9 +92,9 @@ func (g gadgets) object(name string) string {
 	return fmt.Sprintf(`{apiVersion: %s/v1, kind: Gadget, metadata: {name: %s}, spec: {size: 1}}`, g.group, name)
 }
 
-// forbid takes the agent every right to gadgets, as where no ClusterRole gives any.
+// forbid denies the agent all access to gadgets.
 func (g gadgets) forbid() {
-	g.s.calls().answerSome(func(request *http.Request) int {
+	g.s.calls().stubResponses(func(request *http.Request) int {
 		if strings.HasPrefix(request.URL.Path, "/apis/"+g.group+"/v1/") {
 			return http.StatusForbidden
 		}
@@ -102,7 +102,7 @@ func (g gadgets) forbid() {
 	})
 }
 
-func (g gadgets) allow() { g.s.calls().answerSome(nil) }
+func (g gadgets) allow() { g.s.calls().stubResponses(nil) }
 
 func newGadgets(s *spoke) gadgets { return gadgets{s: s, group: s.ns + ".example.com"} }
 
@@ -110,7 +110,7 @@ func configMap(name, text string) string {
 	return fmt.Sprintf(`{apiVersion: v1, kind: ConfigMap, metadata: {name: %s}, data: {text: %s}}`, name, text)
 }
 
-func TestAKindThatTheAgentMayNotListHoldsUpItsOwnObjectOnly(t *testing.T) {
+func TestUnwatchableKindBlocksOnlyItsObjects(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	kinds := newGadgets(s)
 	kinds.install()
@@ -136,8 +136,8 @@ func TestAKindThatTheAgentMayNotListHoldsUpItsOwnObjectOnly(t *testing.T) {
 	s.deleteComponent("app")
 }
 
-// What the agent does not see any more is not healthy, though it was when the agent lost the right to see it.
-func TestALostRightToWatchIsTold(t *testing.T) {
+// An object that the agent may no longer watch is unhealthy, whatever its last known state.
+func TestRevokedWatchPermissionIsReported(t *testing.T) {
 	for name, ownership := range map[string]string{"owned": corev1alpha1.OwnershipTakeOver, "read": corev1alpha1.OwnershipReadOnly} {
 		t.Run(name, func(t *testing.T) {
 			s := newSpokeWithAgent(t, agent.Options{})
@@ -160,14 +160,14 @@ func TestALostRightToWatchIsTold(t *testing.T) {
 			s.awaitHealth("app", "r1", false)
 			refused := s.awaitReason("app", condition.Applied, condition.ReasonApplyFailed)
 			if !strings.Contains(refused.Message, "is not allowed to list and watch Gadget") {
-				t.Errorf("the message does not name the right: %s", refused.Message)
+				t.Errorf("the message does not name the permission: %s", refused.Message)
 			}
 			kinds.allow()
 		})
 	}
 }
 
-func TestWhatMayNotBeRemovedNamesTheRight(t *testing.T) {
+func TestDeniedDeletionNamesPermission(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	kinds := newGadgets(s)
 	kinds.install()
@@ -180,14 +180,14 @@ func TestWhatMayNotBeRemovedNamesTheRight(t *testing.T) {
 	pruning := s.awaitReason("app", condition.Pruning, condition.ReasonDeleting)
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("app")))
 	deleting := s.awaitReason("app", condition.Ready, condition.ReasonDeleting)
-	testkit.Until(s.t, patience, "all else is gone", func() string {
+	testkit.Until(s.t, waitTimeout, "all else is gone", func() string {
 		deleting = s.awaitReason("app", condition.Ready, condition.ReasonDeleting)
 		if s.configData("beside") != nil || s.configData("other") != nil {
 			return deleting.Message
 		}
 		return ""
 	})
-	testkit.Until(s.t, patience, "the message names the right", func() string {
+	testkit.Until(s.t, waitTimeout, "the message names the permission", func() string {
 		deleting = s.awaitReason("app", condition.Ready, condition.ReasonDeleting)
 		if !strings.Contains(deleting.Message, "Gadget") {
 			return deleting.Message
@@ -203,25 +203,24 @@ func TestWhatMayNotBeRemovedNamesTheRight(t *testing.T) {
 	s.patch("core.wheelwright.dev/v1alpha1", "Component", "app", `{"metadata":{"annotations":{"look":"again"}}}`)
 }
 
-// TestAGoodSpecHealsAnything gives a Component specs and surroundings in any order, and then one good spec, which must become healthy
-// whatever came before.
-func TestAGoodSpecHealsAnything(t *testing.T) {
+// After any random sequence of bad specs and cluster faults, a valid spec must become healthy.
+func TestValidSpecAlwaysRecovers(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	kinds := newGadgets(s)
 	kinds.install()
 	refuseObjects(s)
 	steps := map[string]func(){}
 	bad := map[string][]string{
-		"a kind without a role, or with one": {kinds.object("first"), kinds.object("second")},
-		"a kind that is not there":           {`{apiVersion: nowhere.example.com/v1, kind: Nothing, metadata: {name: x}}`},
-		"a kind that cannot be listed":       {`{apiVersion: authorization.k8s.io/v1, kind: SelfSubjectAccessReview, metadata: {name: x}, spec: {nonResourceAttributes: {path: /, verb: get}}}`},
-		"a name that is none":                {configMap("Not_a_name", "x")},
-		"an invalid object":                  {`{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: -1}}`},
-		"a field of another type":            {`{apiVersion: v1, kind: ConfigMap, metadata: {name: typed}, data: [1]}`},
-		"a finalizer of others":              {`{apiVersion: v1, kind: ConfigMap, metadata: {name: held, finalizers: [example.com/hold]}}`},
-		"what the cluster refuses":           {`{apiVersion: v1, kind: ConfigMap, metadata: {name: refused, labels: {refuse: create}}}`},
-		"what may not be deleted":            {`{apiVersion: v1, kind: ConfigMap, metadata: {name: protected, labels: {refuse: delete}}}`},
-		"nothing":                            {},
+		"a kind that may be forbidden": {kinds.object("first"), kinds.object("second")},
+		"an unknown kind":              {`{apiVersion: nowhere.example.com/v1, kind: Nothing, metadata: {name: x}}`},
+		"a kind that cannot be listed": {`{apiVersion: authorization.k8s.io/v1, kind: SelfSubjectAccessReview, metadata: {name: x}, spec: {nonResourceAttributes: {path: /, verb: get}}}`},
+		"an invalid name":              {configMap("Not_a_name", "x")},
+		"an invalid object":            {`{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: -1}}`},
+		"a field of another type":      {`{apiVersion: v1, kind: ConfigMap, metadata: {name: typed}, data: [1]}`},
+		"a foreign finalizer":          {`{apiVersion: v1, kind: ConfigMap, metadata: {name: held, finalizers: [example.com/hold]}}`},
+		"a denied creation":            {`{apiVersion: v1, kind: ConfigMap, metadata: {name: refused, labels: {refuse: create}}}`},
+		"a denied deletion":            {`{apiVersion: v1, kind: ConfigMap, metadata: {name: protected, labels: {refuse: delete}}}`},
+		"nothing":                      {},
 	}
 	revision := 0
 	next := func(documents ...string) string {
@@ -232,13 +231,13 @@ func TestAGoodSpecHealsAnything(t *testing.T) {
 	for name, documents := range bad {
 		steps[name] = func() { next(append(documents, configMap("beside", "x"))...) }
 	}
-	steps["no right to gadgets"], steps["the right to gadgets"] = kinds.forbid, kinds.allow
-	steps["gadgets go"], steps["gadgets come"] = kinds.uninstall, kinds.install
-	steps["the agent starts anew"] = s.restartAgent
+	steps["forbid gadgets"], steps["allow gadgets"] = kinds.forbid, kinds.allow
+	steps["uninstall gadgets"], steps["install gadgets"] = kinds.uninstall, kinds.install
+	steps["restart the agent"] = s.restartAgent
 
 	s.create(s.component("app", "r0", objectsDefinition(), `{"objects":[]}`))
 	s.awaitHealth("app", "r0", true)
-	names := keys(steps)
+	names := sortedKeys(steps)
 	rounds := 12
 	if testing.Short() {
 		rounds = 3
@@ -252,7 +251,7 @@ func TestAGoodSpecHealsAnything(t *testing.T) {
 			order = append(order, name)
 			steps[name]()
 			if random.IntN(2) == 0 {
-				s.awaitSeen("app")
+				s.awaitObserved("app")
 			}
 		}
 		text := fmt.Sprintf("good%d", round)
@@ -263,7 +262,7 @@ func TestAGoodSpecHealsAnything(t *testing.T) {
 			t.Errorf("the ConfigMap has the text %q, want %s", got, text)
 		}
 	}
-	// What others hold must be let go by them.
+	// Remove everything that would block the deletion.
 	kinds.allow()
 	testkit.Must(s.t, client.IgnoreNotFound(s.client.Delete(t.Context(), &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: s.ns}})))
 	if s.configData("held") != nil || s.object("v1", "ConfigMap", "held") != nil {
@@ -274,10 +273,10 @@ func TestAGoodSpecHealsAnything(t *testing.T) {
 	kinds.uninstall()
 }
 
-// awaitSeen waits until the agent has said something of what a Component is now.
-func (s *spoke) awaitSeen(name string) {
+// awaitObserved waits until the status reflects the Component's current generation.
+func (s *spoke) awaitObserved(name string) {
 	s.t.Helper()
-	testkit.Until(s.t, patience, "the agent has seen Component "+name, func() string {
+	testkit.Until(s.t, waitTimeout, "the agent has seen Component "+name, func() string {
 		if component := s.get(name); component.Status.ObservedGeneration != component.Generation {
 			return pretty(component.Status)
 		}
@@ -285,16 +284,17 @@ func (s *spoke) awaitSeen(name string) {
 	})
 }
 
-func keys[V any](of map[string]V) []string {
-	names := make([]string, 0, len(of))
-	for name := range of {
+func sortedKeys[V any](m map[string]V) []string {
+	names := make([]string, 0, len(m))
+	for name := range m {
 		names = append(names, name)
 	}
 	slices.Sort(names)
 	return names
 }
 
-// refuseObjects has the API server refuse to create, or to delete, the objects of the test that are labelled so.
+// refuseObjects installs an admission policy that denies creating or deleting ConfigMaps, according to their refuse
+// label.
 func refuseObjects(s *spoke) {
 	policy := &admissionv1.ValidatingAdmissionPolicy{
 		ObjectMeta: metav1.ObjectMeta{Name: s.ns},
@@ -325,7 +325,7 @@ func refuseObjects(s *spoke) {
 			testkit.Must(s.t, client.IgnoreNotFound(s.client.Delete(context.Background(), object)))
 		}
 	})
-	testkit.Until(s.t, patience, "the policy is in force", func() string {
+	testkit.Until(s.t, waitTimeout, "the policy is in force", func() string {
 		probe := &unstructured.Unstructured{}
 		probe.SetAPIVersion("v1")
 		probe.SetKind("ConfigMap")

@@ -17,7 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-func TestDeletionRunsItsStepsAroundTheObjects(t *testing.T) {
+func TestDeleteWorkflowOrder(t *testing.T) {
 	s := newSpokeWithAgent(t, agent.Options{})
 	def := flow(`{type: "set-workflow-state", properties: job: "j"}, {type: "dispatch"}`, strings.Join([]string{
 		job("before", `context.params.current.text, context.previousParams.text, context.workflow.job, context.event`),
@@ -30,7 +30,7 @@ func TestDeletionRunsItsStepsAroundTheObjects(t *testing.T) {
 	s.awaitHealth("db", "r1", true)
 	s.calls().take()
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("db")))
-	testkit.Until(s.t, patience, "the object waits for its finalizer", func() string {
+	testkit.Until(s.t, waitTimeout, "the object waits for its finalizer", func() string {
 		waiting := s.awaitReason("db", condition.Workflow, condition.ReasonWorkflowRunning)
 		if strings.Contains(waiting.Message, "example.com/hold") {
 			return ""
@@ -39,7 +39,7 @@ func TestDeletionRunsItsStepsAroundTheObjects(t *testing.T) {
 	})
 	s.wantJobs(map[string]int{"before": 1})
 	if health := s.get("db").Status.Health; health != nil {
-		t.Errorf("health is told of a Component that is being deleted: %s", pretty(health))
+		t.Errorf("health is reported for a Component that is being deleted: %s", pretty(health))
 	}
 	s.restartAgent()
 	s.patch("v1", "ConfigMap", "db-config", `{"metadata":{"finalizers":null}}`)
@@ -48,7 +48,7 @@ func TestDeletionRunsItsStepsAroundTheObjects(t *testing.T) {
 	jobs := s.jobs()
 	for step, want := range map[string][]string{"before": {"a", "a", "j", "delete"}, "behind": {"a", "j"}} {
 		if diff := cmp.Diff(want, jobs[step][0].Spec.Template.Spec.Containers[0].Command); diff != "" {
-			t.Errorf("what step %s was given (-want +got):\n%s", step, diff)
+			t.Errorf("the command of step %s (-want +got):\n%s", step, diff)
 		}
 	}
 	var order []string
@@ -62,32 +62,32 @@ func TestDeletionRunsItsStepsAroundTheObjects(t *testing.T) {
 		}
 	}
 	if diff := cmp.Diff([]string{"job", "object", "job", "finalizer"}, order); diff != "" {
-		t.Errorf("the order of what was done (-want +got):\n%s", diff)
+		t.Errorf("the order of writes (-want +got):\n%s", diff)
 	}
 }
 
-// installed is flow as a definition of the cluster, and a standalone Component of it.
-func (s *spoke) installed(name string, create, undo string) *corev1alpha1.ComponentDefinition {
+// installFlow installs a flow definition on the cluster, and creates a standalone Component that uses it.
+func (s *spoke) installFlow(name string, createSteps, deleteSteps string) *corev1alpha1.ComponentDefinition {
 	s.t.Helper()
-	made := flow(create, undo)
+	source := flow(createSteps, deleteSteps)
 	def := &corev1alpha1.ComponentDefinition{ObjectMeta: metav1.ObjectMeta{Name: s.ns + "-" + name}}
-	def.Spec.Files = made.Files
+	def.Spec.Files = source.Files
 	s.create(def)
-	component := s.component(name, "", made, `{"text":"a"}`)
+	component := s.component(name, "", source, `{"text":"a"}`)
 	component.Spec.Type, component.Spec.DefinitionSnapshot = def.Name, nil
 	s.create(component)
 	s.awaitReason(name, condition.Ready, condition.ReasonReady)
 	return def
 }
 
-func TestADefinitionThatIsGoneOrBrokenBlocksNoDeletion(t *testing.T) {
+func TestUnusableDeleteWorkflowIsSkipped(t *testing.T) {
 	s := newSpoke(t)
-	gone := s.installed("gone", "", job("undo", `"down"`))
+	gone := s.installFlow("gone", "", job("undo", `"down"`))
 	testkit.Must(s.t, s.client.Delete(t.Context(), gone))
 	s.awaitReason("gone", condition.Rendered, condition.ReasonDefinitionNotFound)
 	s.deleteComponent("gone")
 
-	broken := s.installed("broken", "", job("undo", `"down"`))
+	broken := s.installFlow("broken", "", job("undo", `"down"`))
 	s.patchDefinition(broken, "outputs: [{name: nothing}]")
 	s.awaitReason("broken", condition.Rendered, condition.ReasonDefinitionInvalid)
 	s.deleteComponent("broken")
@@ -106,10 +106,10 @@ func TestADefinitionThatIsGoneOrBrokenBlocksNoDeletion(t *testing.T) {
 	}
 }
 
-func TestAFailedDeletionHoldsTheComponent(t *testing.T) {
+func TestFailedDeleteWorkflowBlocksDeletion(t *testing.T) {
 	const failing = `{type: "run-job", name: "broken"}`
 	s := newSpoke(t)
-	def := s.installed("db", "", failing)
+	def := s.installFlow("db", "", failing)
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("db")))
 	failed := s.awaitReason("db", condition.Workflow, condition.ReasonWorkflowFailed)
 	s.awaitReason("db", condition.Ready, condition.ReasonWorkflowFailed)
@@ -121,18 +121,18 @@ func TestAFailedDeletionHoldsTheComponent(t *testing.T) {
 	if s.configData("db-config") == nil {
 		t.Error("the object is gone, though a step before its deletion failed")
 	}
-	s.ask("db", "restart/1")
-	testkit.Until(s.t, patience, "the request was acted upon", func() string { return cmp.Diff("restart/1", s.get("db").Status.WorkflowRequest) })
+	s.requestWorkflow("db", "restart/1")
+	testkit.Until(s.t, waitTimeout, "the request is acknowledged", func() string { return cmp.Diff("restart/1", s.get("db").Status.WorkflowRequest) })
 	s.awaitReason("db", condition.Workflow, condition.ReasonWorkflowFailed)
-	s.ask("db", "terminate/2")
+	s.requestWorkflow("db", "terminate/2")
 	s.awaitGone("db")
 	if s.configData("db-config") != nil {
 		t.Error("the object is left behind")
 	}
 	testkit.Must(s.t, s.client.Delete(t.Context(), def))
 
-	t.Log("a definition that is mended lets the deletion go on")
-	def = s.installed("again", "", failing)
+	t.Log("fixing the definition unblocks the deletion")
+	def = s.installFlow("again", "", failing)
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("again")))
 	s.awaitReason("again", condition.Workflow, condition.ReasonWorkflowFailed)
 	before := def.DeepCopy()
@@ -143,34 +143,34 @@ func TestAFailedDeletionHoldsTheComponent(t *testing.T) {
 	testkit.Must(s.t, s.client.Delete(t.Context(), def))
 }
 
-// A definition that takes too much may be fine on a machine that has more time.
-func TestADeletionWaitsForADefinitionThatTakesTooMuch(t *testing.T) {
+// A definition that exceeds a limit may succeed on a less loaded node.
+func TestExceededLimitBlocksDeletion(t *testing.T) {
 	strict := evaluate.New(evaluate.Options{Size: 2, Deadline: 2 * time.Second, SlowAfter: 200 * time.Millisecond})
 	t.Cleanup(strict.Close)
 	s := newSpokeWithAgent(t, agent.Options{Evaluator: strict})
-	def := s.installed("db", "", job("undo", `"down"`))
+	def := s.installFlow("db", "", job("undo", `"down"`))
 	before := def.DeepCopy()
 	def.Spec.Files["workflow.cue"] = `import "list"
 let many = list.Range(0, 2000, 1)
 workflow: delete: [for a in many for b in many for c in many if a+b+c < 0 {type: "suspend"}]`
 	testkit.Must(s.t, s.client.Patch(t.Context(), def, client.MergeFrom(before)))
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("db")))
-	testkit.Until(s.t, patience, "the way out is told", func() string {
-		if waits := s.awaitReason("db", condition.Ready, condition.ReasonDeleting); !strings.Contains(waits.Message, "wheel workflow terminate component db") {
-			return waits.Message
+	testkit.Until(s.t, waitTimeout, "the message names the terminate command", func() string {
+		if ready := s.awaitReason("db", condition.Ready, condition.ReasonDeleting); !strings.Contains(ready.Message, "wheel workflow terminate component db") {
+			return ready.Message
 		}
 		return ""
 	})
 	if s.configData("db-config") == nil {
 		t.Error("the object is gone before the workflow")
 	}
-	s.ask("db", "terminate/1")
+	s.requestWorkflow("db", "terminate/1")
 	s.awaitGone("db")
 	testkit.Must(s.t, s.client.Delete(t.Context(), def))
 }
 
-// A namespace that goes takes no new objects, so that a Job for the deletion could never be made.
-func TestAWorkflowDoesNotHoldItsNamespace(t *testing.T) {
+// A terminating namespace rejects new objects, so the delete workflow's Job could never be created.
+func TestNamespaceDeletionSkipsWorkflow(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("db", "r1", flow("", job("undo", `"down"`)), `{"text":"a"}`))
 	s.awaitHealth("db", "r1", true)
@@ -178,16 +178,16 @@ func TestAWorkflowDoesNotHoldItsNamespace(t *testing.T) {
 	s.awaitGone("db")
 }
 
-// A Job that no node can run would stay for ever.
-func TestAJobThatHoldsUpADeletionGoesWithItsWorkflow(t *testing.T) {
+// An unschedulable Job would otherwise stay forever.
+func TestTerminateDeletesStuckJob(t *testing.T) {
 	s := newSpoke(t)
 	stuck := `{type: "run-job", properties: {image: "tool:1", resources: requests: cpu: "9000"}}`
 	s.create(s.component("db", "r1", flow(`{type: "dispatch"}`, stuck), `{"text":"a"}`))
 	s.awaitHealth("db", "r1", true)
 	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("db")))
 	s.awaitReason("db", condition.Workflow, condition.ReasonWorkflowRunning)
-	testkit.Until(s.t, patience, "the Job is there", func() string { return cmp.Diff(1, len(s.jobs()["run-job"])) })
-	s.ask("db", "terminate/1")
+	testkit.Until(s.t, waitTimeout, "the Job exists", func() string { return cmp.Diff(1, len(s.jobs()["run-job"])) })
+	s.requestWorkflow("db", "terminate/1")
 	s.awaitGone("db")
 	s.wantJobs(map[string]int{})
 }
