@@ -1,4 +1,5 @@
-// Package autoscalers finds the workloads that HorizontalPodAutoscalers target, whoever created them.
+// Package autoscalers finds the workloads that any HorizontalPodAutoscaler of the cluster targets. Start with
+// Index.IsAutoscaled.
 package autoscalers
 
 import (
@@ -23,7 +24,7 @@ import (
 
 const byTarget = "spec.scaleTargetRef"
 
-// Index looks up autoscalers by target, and wakes the Components whose workloads lose theirs. It is safe for concurrent use.
+// Index looks up autoscalers by target, and enqueues the Components whose workloads lose theirs. It is safe for concurrent use.
 type Index struct {
 	cache cache.Cache
 
@@ -71,7 +72,7 @@ func (i *Index) TakeChange(component types.NamespacedName) bool {
 	return changed
 }
 
-// Source wakes Components when an autoscaler is deleted or gets another target.
+// Source enqueues Components when an autoscaler is deleted or gets another target.
 func (i *Index) Source() source.Source {
 	return source.Kind[client.Object](i.cache, &autoscalingv2.HorizontalPodAutoscaler{}, handler.EnqueueRequestsFromMapFunc(i.release), predicate.Funcs{
 		CreateFunc: func(event.CreateEvent) bool { return false },
