@@ -1,5 +1,3 @@
-// Package custody decides whether an object may be deleted, or may pass to another Component. It enforces two rules for outputs and Helm
-// releases alike: an object that is still wanted is not deleted, and a deletion does not cascade to objects that are to stay.
 package custody
 
 import (
@@ -40,7 +38,7 @@ type Intent struct {
 	Deployed map[string]sets.Set[object.Key]
 	// AwaitsChart is set while a workflow that has a Helm step is unfinished.
 	AwaitsChart bool
-	// Fetching is set while a Helm step is on its way to rendering its chart.
+	// Fetching is set from the start of a Helm step until it has rendered its chart.
 	Fetching bool
 	// Final is set once no step or trait can add to Extras.
 	Final bool
@@ -132,11 +130,11 @@ func (b *Board) String() string { return "intents of Components" }
 func (b *Board) Begin(subject Subject) Intent {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
-	in := b.namespace(subject.Owner.Namespace)
+	ns := b.namespace(subject.Owner.Namespace)
 	found := b.entryOf(subject.Owner)
 	if found == nil {
 		found = &entry{}
-		in.entries[subject.Owner.Name] = found
+		ns.entries[subject.Owner.Name] = found
 	}
 	b.change(found, func(intent *Intent) {
 		if intent.Generation != subject.Generation {
@@ -182,10 +180,10 @@ func (b *Board) change(found *entry, update func(*Intent)) {
 func (b *Board) Forget(name types.NamespacedName) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
-	in := b.namespace(name.Namespace)
-	delete(in.entries, name.Name)
+	ns := b.namespace(name.Namespace)
+	delete(ns.entries, name.Name)
 	b.wake(name.Namespace)
-	if len(in.entries) == 0 {
+	if len(ns.entries) == 0 {
 		delete(b.namespaces, name.Namespace)
 	}
 }
@@ -197,7 +195,8 @@ func (b *Board) Version(namespace string) int64 {
 	return b.namespace(namespace).version
 }
 
-// Await has owner reconciled at the next change of an intent in its namespace. It is false if there was one since that version.
+// Await enqueues owner at the next change of an intent in its namespace. It returns false if there was a change since
+// version.
 func (b *Board) Await(owner object.Owner, version int64) bool {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
@@ -207,35 +206,35 @@ func (b *Board) Await(owner object.Owner, version int64) bool {
 
 // Defer asks a Component to track an object that its Helm release no longer has, and that cannot be deleted yet.
 func (b *Board) Defer(owner object.Owner, resource corev1alpha1.TrackedResource) {
-	b.with(owner, func(found *entry) { found.deferred = append(found.deferred, resource) })
+	b.withEntry(owner, func(found *entry) { found.deferred = append(found.deferred, resource) })
 }
 
 // TakeDeferred passes the deferred objects to track, and keeps them if that fails. b may be nil.
 func (b *Board) TakeDeferred(owner object.Owner, track func([]corev1alpha1.TrackedResource) error) error {
 	var deferred []corev1alpha1.TrackedResource
-	b.with(owner, func(found *entry) { deferred, found.deferred = found.deferred, nil })
+	b.withEntry(owner, func(found *entry) { deferred, found.deferred = found.deferred, nil })
 	if len(deferred) == 0 {
 		return nil
 	}
 	err := track(deferred)
 	if err != nil {
-		b.with(owner, func(found *entry) { found.deferred = append(found.deferred, deferred...) })
+		b.withEntry(owner, func(found *entry) { found.deferred = append(found.deferred, deferred...) })
 	}
 	return err
 }
 
-// Report notes an object that was retained, for the Component's status and events.
-func (b *Board) Report(owner object.Owner, key object.Key, why *RetainedError) {
-	b.with(owner, func(found *entry) { found.retained = append(found.retained, key.String()+" "+why.Error()) })
+// Report records an object that was retained, for the Component's status and events.
+func (b *Board) Report(owner object.Owner, key object.Key, cause *RetainedError) {
+	b.withEntry(owner, func(found *entry) { found.retained = append(found.retained, key.String()+" "+cause.Error()) })
 }
 
 // TakeReports returns what was reported since the last call.
 func (b *Board) TakeReports(owner object.Owner) (reports []string) {
-	b.with(owner, func(found *entry) { reports, found.retained = found.retained, nil })
+	b.withEntry(owner, func(found *entry) { reports, found.retained = found.retained, nil })
 	return sets.List(sets.New(reports...))
 }
 
-func (b *Board) with(owner object.Owner, do func(*entry)) {
+func (b *Board) withEntry(owner object.Owner, do func(*entry)) {
 	if b == nil {
 		return
 	}
@@ -256,8 +255,8 @@ func (b *Board) namespace(name string) *namespace {
 }
 
 func (b *Board) entryOf(owner object.Owner) *entry {
-	if in := b.namespaces[owner.Namespace]; in != nil && in.entries[owner.Name] != nil && in.entries[owner.Name].Owner == owner {
-		return in.entries[owner.Name]
+	if ns := b.namespaces[owner.Namespace]; ns != nil && ns.entries[owner.Name] != nil && ns.entries[owner.Name].Owner == owner {
+		return ns.entries[owner.Name]
 	}
 	return nil
 }
@@ -267,12 +266,12 @@ func (b *Board) subscribe(waiter object.Owner, namespace string) {
 }
 
 func (b *Board) wake(name string) {
-	in := b.namespace(name)
-	in.version++
-	for waiter := range in.waiters {
+	ns := b.namespace(name)
+	ns.version++
+	for waiter := range ns.waiters {
 		if b.queue != nil {
 			b.queue.Add(reconcile.Request{NamespacedName: waiter})
 		}
 	}
-	clear(in.waiters)
+	clear(ns.waiters)
 }

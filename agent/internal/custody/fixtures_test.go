@@ -47,7 +47,7 @@ type member struct {
 	unseen, edited bool
 }
 
-// component was delivered by the hub, and has rendered no objects at the revision "a-1".
+// component returns a dispatched Component that has rendered no objects at the revision "a-1".
 func component(name string, options ...func(*member)) member {
 	m := member{Intent: Intent{
 		Subject: Subject{Owner: ownerNamed(name), Generation: 1, Revision: "a-1", Dispatched: true},
@@ -88,7 +88,7 @@ func deployed(objects ...object.Key) func(*member) {
 	return func(m *member) { m.Deployed = map[string]sets.Set[object.Key]{"db": sets.New(objects...)} }
 }
 
-// handsTo adds the hub's statement. Its successors are to have the content "a".
+// handsTo adds a handover statement whose successors have the content digest "a".
 func handsTo(sequence int64, names ...string) func(*member) {
 	return func(m *member) {
 		m.Handover.Sequence = sequence
@@ -188,7 +188,7 @@ func ownedBy(name string) func(client.Object) {
 	}
 }
 
-func ofRelease(live client.Object) {
+func inRelease(live client.Object) {
 	live.SetAnnotations(map[string]string{"meta.helm.sh/release-name": "db", "meta.helm.sh/release-namespace": "shop"})
 }
 
@@ -214,7 +214,7 @@ func checkVerdict(t *testing.T, err error, want string) {
 	case errors.As(err, new(*RetainedError)):
 		got = "retain"
 	}
-	if verdict, why, _ := strings.Cut(want, ": "); got != verdict || err != nil && !strings.Contains(err.Error(), why) {
+	if verdict, reason, _ := strings.Cut(want, ": "); got != verdict || err != nil && !strings.Contains(err.Error(), reason) {
 		t.Errorf("got %s: %v, want %s", got, err, want)
 	}
 }

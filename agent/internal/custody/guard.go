@@ -22,17 +22,17 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// RetainedLabel is on an object that a Guard kept, with the name of the Component that owned it.
+// RetainedLabel marks an object that a Guard retained. Its value is the name of the former owner.
 const RetainedLabel = "core.wheelwright.dev/retained-from"
 
 const (
 	claimKind  = "PersistentVolumeClaim"
 	volumeKind = "PersistentVolume"
-	// toDelete is the advice for objects that are retained by default.
-	toDelete = "delete it by hand, or next time give it the annotation " + corev1alpha1.GCStrategyAnnotation + ": " + corev1alpha1.GCDelete
+	// deleteHint is the advice for objects that are retained by default.
+	deleteHint = "delete it by hand, or next time give it the annotation " + corev1alpha1.GCStrategyAnnotation + ": " + corev1alpha1.GCDelete
 )
 
-// RetainedError says why an object is never going to be deleted.
+// RetainedError explains why an object will not be deleted.
 type RetainedError struct{ Why string }
 
 func (e *RetainedError) Error() string { return e.Why }
@@ -43,15 +43,15 @@ func retained(format string, args ...any) error {
 
 // Guard checks the deletions of one Component.
 type Guard struct {
-	// Board may be nil. No other Components are known then.
+	// Board may be nil, in which case no other Components are considered.
 	Board *Board
 	Owner object.Owner
 	// Agent reads live with the agent's permissions. Actor has the Component's.
 	Agent client.Reader
 	Actor client.Client
-	// Going are the objects that are deleted together with the checked one.
+	// Going holds the objects that are deleted together with the checked one.
 	Going sets.Set[object.Key]
-	// Retaining are the objects that are released instead.
+	// Retaining lists the objects that are orphaned instead.
 	Retaining []object.Key
 	// Alone skips the wait for successors, because the Component's namespace is being deleted.
 	Alone bool
@@ -66,7 +66,7 @@ func (g *Guard) Check(ctx context.Context, key object.Key, live metav1.Object, i
 		return nil
 	}
 	if !g.Alone {
-		g.Board.look(ctx, g.Owner, func(v view) bool {
+		g.Board.withView(ctx, g.Owner, func(v view) bool {
 			v.final, v.byHelm = isExtra, g.ByHelm
 			err = v.checkUnwanted(key)
 			return err == nil
@@ -78,14 +78,14 @@ func (g *Guard) Check(ctx context.Context, key object.Key, live metav1.Object, i
 	return g.CheckCascade(ctx, key, live)
 }
 
-// CheckCascade returns a *RetainedError if deleting an object would destroy something that is to stay. Claims that the object owns are
+// CheckCascade returns a *RetainedError if deleting an object would destroy something that must stay. Claims that the object owns are
 // detached from it instead. For a Namespace, the error is a *WaitError until it is known which Components use it.
 func (g *Guard) CheckCascade(ctx context.Context, key object.Key, live metav1.Object) error {
 	switch (schema.GroupKind{Group: key.Group, Kind: key.Kind}) {
 	case schema.GroupKind{Kind: "Namespace"}:
 		return g.checkNamespace(ctx, live)
 	case schema.GroupKind{Group: apiextensionsv1.GroupName, Kind: "CustomResourceDefinition"}:
-		return g.checkDefinition(ctx, key.Name)
+		return g.checkCRD(ctx, key.Name)
 	case schema.GroupKind{Kind: claimKind}:
 		return g.checkClaim(ctx, key)
 	case schema.GroupKind{Kind: volumeKind}:
@@ -103,11 +103,11 @@ func (g *Guard) checkNamespace(ctx context.Context, live metav1.Object) error {
 	if name == g.Owner.Namespace { // each would wait for the other
 		return retained("the Component itself is in it")
 	}
-	if !isToDelete(live) {
-		return retained("deleting a Namespace deletes everything in it: " + toDelete)
+	if !hasDeletePolicy(live) {
+		return retained("deleting a Namespace deletes everything in it: " + deleteHint)
 	}
-	if at := slices.IndexFunc(g.Retaining, func(key object.Key) bool { return key.Namespace == name }); at >= 0 {
-		return retained("%s is retained", g.Retaining[at])
+	if i := slices.IndexFunc(g.Retaining, func(key object.Key) bool { return key.Namespace == name }); i >= 0 {
+		return retained("%s is retained", g.Retaining[i])
 	}
 	if err := g.checkAllSeen(ctx); err != nil {
 		return err
@@ -130,9 +130,10 @@ func (g *Guard) checkNamespace(ctx context.Context, live metav1.Object) error {
 	return nil
 }
 
-// checkAllSeen returns a *WaitError while nothing is known of a Component, as after a restart. One in any namespace may use another.
+// checkAllSeen returns a *WaitError while any Component has not been reconciled, as after a restart. A Component may
+// use any namespace.
 func (g *Guard) checkAllSeen(ctx context.Context) (err error) {
-	g.Board.look(ctx, g.Owner, func(v view) bool {
+	g.Board.withView(ctx, g.Owner, func(v view) bool {
 		var components []corev1alpha1.Component
 		if components, err = v.list(metav1.NamespaceAll); err != nil {
 			err = fmt.Errorf("listing the Components that may use it: %w", err)
@@ -150,14 +151,14 @@ func (g *Guard) checkAllSeen(ctx context.Context) (err error) {
 	return err
 }
 
-// userOf names a Component that is in a namespace or wants objects in it, or is "".
+// userOf returns the name of a Component that is in a namespace or wants objects in it, or "".
 func (g *Guard) userOf(ctx context.Context, namespace string) string {
 	var users []string
-	g.Board.look(ctx, g.Owner, func(v view) bool {
-		for _, in := range v.namespaces {
-			for _, one := range in.entries {
-				if !v.leaves(one) && one.uses(namespace, one == v.self) {
-					users = append(users, nameOf(one.Owner).String())
+	g.Board.withView(ctx, g.Owner, func(v view) bool {
+		for _, ns := range v.namespaces {
+			for _, e := range ns.entries {
+				if !v.isLeaving(e) && e.uses(namespace, e == v.self) {
+					users = append(users, nameOf(e.Owner).String())
 				}
 			}
 		}
@@ -189,7 +190,7 @@ func (i *Intent) uses(namespace string, isSelf bool) bool {
 	return i.Owner.Namespace == namespace
 }
 
-func (g *Guard) checkDefinition(ctx context.Context, name string) error {
+func (g *Guard) checkCRD(ctx context.Context, name string) error {
 	live, crd := &unstructured.Unstructured{}, &apiextensionsv1.CustomResourceDefinition{} // the client's scheme may lack the type
 	live.SetGroupVersionKind(apiextensionsv1.SchemeGroupVersion.WithKind("CustomResourceDefinition"))
 	if err := g.get(ctx, client.ObjectKey{Name: name}, live); err != nil {
@@ -210,7 +211,7 @@ func (g *Guard) checkDefinition(ctx context.Context, name string) error {
 	switch err := g.list(ctx, instances, client.Limit(1)); {
 	case apierrors.IsForbidden(err):
 		return retained("the agent is not allowed to list its objects")
-	case err != nil: // not wrapped: NotFound would pass for a CRD that is gone
+	case err != nil: // not wrapped, or NotFound would be mistaken for a deleted CRD
 		return fmt.Errorf("listing its objects: %v", err)
 	case len(instances.Items) > 0:
 		first := instances.Items[0]
@@ -225,7 +226,7 @@ func (g *Guard) checkClaim(ctx context.Context, key object.Key) error {
 		return err
 	}
 	if g.protects(ctx, claim, isBound(claim)) {
-		return retained("it is bound, and deletion protection is on: " + toDelete)
+		return retained("it is bound, and deletion protection is on: " + deleteHint)
 	}
 	if reclaims, err := g.reclaimsStayingVolume(ctx, claim); err != nil || !reclaims {
 		return err
@@ -233,7 +234,7 @@ func (g *Guard) checkClaim(ctx context.Context, key object.Key) error {
 	return retained("Kubernetes would reclaim %s, which is to stay", object.Key{Kind: volumeKind, Name: claim.Spec.VolumeName})
 }
 
-// reclaimsStayingVolume reports whether deleting a claim would destroy a volume that is to stay.
+// reclaimsStayingVolume reports whether deleting a claim would destroy a volume that must stay.
 func (g *Guard) reclaimsStayingVolume(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, error) {
 	if claim.Spec.VolumeName == "" {
 		return false, nil
@@ -245,7 +246,7 @@ func (g *Guard) reclaimsStayingVolume(ctx context.Context, claim *corev1.Persist
 		return false, fmt.Errorf("reading %s: %w", volumeKey, err)
 	}
 	_, isManaged := object.OwnerOf(volume.Labels)
-	stays := isToRetain(volume) || g.isWanted(ctx, volumeKey) || isManaged && g.protects(ctx, volume, true)
+	stays := hasRetainPolicy(volume) || g.isWanted(ctx, volumeKey) || isManaged && g.protects(ctx, volume, true)
 	return stays && volume.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain, nil
 }
 
@@ -259,7 +260,7 @@ func (g *Guard) checkVolume(ctx context.Context, key object.Key) error {
 		return nil
 	}
 	if g.protects(ctx, volume, true) { // a released volume has the data of its last claim
-		return retained("it has been bound, and deletion protection is on: " + toDelete)
+		return retained("it has been bound, and deletion protection is on: " + deleteHint)
 	}
 	claim := &corev1.PersistentVolumeClaim{}
 	if err := g.get(ctx, client.ObjectKey{Namespace: reference.Namespace, Name: reference.Name}, claim); err != nil {
@@ -276,7 +277,7 @@ func (g *Guard) checkVolume(ctx context.Context, key object.Key) error {
 	return retained("%s is bound to it", claimKey(claim.Namespace, claim.Name))
 }
 
-// detachClaims keeps Kubernetes' garbage collector from deleting claims that are to stay together with their owner.
+// detachClaims keeps Kubernetes' garbage collector from deleting claims that must stay along with their owner.
 func (g *Guard) detachClaims(ctx context.Context, key object.Key, live metav1.Object) error {
 	claims := &corev1.PersistentVolumeClaimList{}
 	if err := g.list(ctx, claims, client.InNamespace(key.Namespace)); err != nil && !apierrors.IsForbidden(err) {
@@ -320,15 +321,15 @@ func (g *Guard) claimStays(ctx context.Context, claim *corev1.PersistentVolumeCl
 	if claim.DeletionTimestamp != nil {
 		return false, nil
 	}
-	if isToRetain(claim) || g.protects(ctx, claim, isBound(claim)) || g.isWanted(ctx, claimKey(claim.Namespace, claim.Name)) {
+	if hasRetainPolicy(claim) || g.protects(ctx, claim, isBound(claim)) || g.isWanted(ctx, claimKey(claim.Namespace, claim.Name)) {
 		return true, nil
 	}
 	return g.reclaimsStayingVolume(ctx, claim)
 }
 
 func (g *Guard) isWanted(ctx context.Context, key object.Key) (wanted bool) {
-	g.Board.look(ctx, g.Owner, func(v view) bool {
-		wanted = v.wanter(key) != nil || !v.leaves(v.self) && v.self.wants(key)
+	g.Board.withView(ctx, g.Owner, func(v view) bool {
+		wanted = v.claimant(key) != nil || !v.isLeaving(v.self) && v.self.wants(key)
 		return true
 	})
 	return wanted
@@ -336,22 +337,22 @@ func (g *Guard) isWanted(ctx context.Context, key object.Key) (wanted bool) {
 
 // protects applies deletion protection, which nested Components inherit.
 func (g *Guard) protects(ctx context.Context, storage metav1.Object, hasData bool) (protected bool) {
-	g.Board.look(ctx, g.Owner, func(v view) bool {
-		protected = slices.ContainsFunc(v.lineage(v.self), func(one *entry) bool { return one.Protected })
+	g.Board.withView(ctx, g.Owner, func(v view) bool {
+		protected = slices.ContainsFunc(v.lineage(v.self), func(e *entry) bool { return e.Protected })
 		return true
 	})
-	return protected && hasData && !isToDelete(storage)
+	return protected && hasData && !hasDeletePolicy(storage)
 }
 
 func isBound(claim *corev1.PersistentVolumeClaim) bool {
 	return claim.Spec.VolumeName != "" || claim.Status.Phase == corev1.ClaimBound
 }
 
-func isToDelete(live metav1.Object) bool {
+func hasDeletePolicy(live metav1.Object) bool {
 	return live.GetAnnotations()[corev1alpha1.GCStrategyAnnotation] == corev1alpha1.GCDelete
 }
 
-func isToRetain(live metav1.Object) bool {
+func hasRetainPolicy(live metav1.Object) bool {
 	return retain.Is(live) || live.GetAnnotations()["helm.sh/resource-policy"] == "keep" || live.GetLabels()[RetainedLabel] != ""
 }
 

@@ -54,7 +54,7 @@ func TestCascades(t *testing.T) {
 	with := func(other member) []member { return []member{component("old"), other} }
 	protection := []member{component("old", protected)}
 	own, inStorage := object.Key{Kind: "Namespace", Name: "shop"}, object.Key{Kind: "Secret", Namespace: "storage", Name: "key"}
-	claimGoes := func(g *Guard) { g.Going = sets.New(data) }
+	deletesClaim := func(g *Guard) { g.Going = sets.New(data) }
 	reads := func(name string, err error) func(*Guard) {
 		return func(g *Guard) { g.Agent, g.Actor = failing(g.Actor, name, err), failing(g.Actor, name, err) }
 	}
@@ -109,21 +109,21 @@ func TestCascades(t *testing.T) {
 		"claim, protected by a parent": {
 			data, objects{claim()}, []member{component("old", childOf("app")), component("app", protected, parentOf("old"))}, nil, "retain: deletion protection",
 		},
-		"claim of a retained volume":   {data, objects{claim(), volume(toRetain)}, nil, nil, "retain: would reclaim PersistentVolume disk"},
-		"claim of a wanted volume":     {data, objects{claim(), volume()}, with(component("new", wants(disk))), nil, "retain: would reclaim"},
-		"claim of a protected volume":  {data, objects{claim(toBeDeleted), volume(ownedBy("old"))}, protection, nil, "retain: would reclaim"},
-		"claim of a surviving volume":  {data, objects{claim(), volume(toRetain, notReclaimed)}, nil, nil, "delete"},
-		"claim of a hidden volume":     {data, objects{claim(), volume()}, nil, reads("disk", forbidden), "delete"},
-		"claim during an outage":       {data, objects{claim(), volume()}, nil, reads("disk", errOutage), "fail: is down"},
-		"claim that is already going":  {data, objects{claim(terminating)}, protection, nil, "delete"},
-		"volume that was never bound":  {disk, objects{volume(available)}, protection, nil, "delete"},
-		"volume, released":             {disk, objects{volume()}, nil, nil, "delete"},
-		"volume, released, protected":  {disk, objects{volume()}, protection, nil, "retain: has been bound"},
-		"volume whose claim stays":     {disk, objects{volume(), claim()}, nil, nil, "retain: storage/data is bound to it"},
-		"volume whose claim goes too":  {disk, objects{volume(), claim()}, nil, claimGoes, "delete"},
-		"volume whose claim is spared": {disk, objects{volume(), claim(toRetain)}, nil, claimGoes, "retain: is bound to it"},
-		"volume whose claim is going":  {disk, objects{volume(), claim(terminating)}, nil, nil, "delete"},
-		"volume of an earlier claim":   {disk, objects{volume(), claim(func(live client.Object) { live.SetUID("later") })}, nil, nil, "delete"},
+		"claim of a retained volume":        {data, objects{claim(), volume(toRetain)}, nil, nil, "retain: would reclaim PersistentVolume disk"},
+		"claim of a wanted volume":          {data, objects{claim(), volume()}, with(component("new", wants(disk))), nil, "retain: would reclaim"},
+		"claim of a protected volume":       {data, objects{claim(toBeDeleted), volume(ownedBy("old"))}, protection, nil, "retain: would reclaim"},
+		"claim of a surviving volume":       {data, objects{claim(), volume(toRetain, notReclaimed)}, nil, nil, "delete"},
+		"claim of a hidden volume":          {data, objects{claim(), volume()}, nil, reads("disk", forbidden), "delete"},
+		"claim during an outage":            {data, objects{claim(), volume()}, nil, reads("disk", errOutage), "fail: is down"},
+		"claim that is terminating":         {data, objects{claim(terminating)}, protection, nil, "delete"},
+		"volume that was never bound":       {disk, objects{volume(available)}, protection, nil, "delete"},
+		"volume, released":                  {disk, objects{volume()}, nil, nil, "delete"},
+		"volume, released, protected":       {disk, objects{volume()}, protection, nil, "retain: has been bound"},
+		"volume whose claim stays":          {disk, objects{volume(), claim()}, nil, nil, "retain: storage/data is bound to it"},
+		"volume whose claim is deleted too": {disk, objects{volume(), claim()}, nil, deletesClaim, "delete"},
+		"volume whose claim is spared":      {disk, objects{volume(), claim(toRetain)}, nil, deletesClaim, "retain: is bound to it"},
+		"volume whose claim is terminating": {disk, objects{volume(), claim(terminating)}, nil, nil, "delete"},
+		"volume of an earlier claim":        {disk, objects{volume(), claim(func(live client.Object) { live.SetUID("later") })}, nil, nil, "delete"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			guard := newGuard(t, test.members, test.objects...)
@@ -135,7 +135,7 @@ func TestCascades(t *testing.T) {
 	}
 }
 
-func TestClaimsThatStayAreDetachedFromTheirOwner(t *testing.T) {
+func TestRetainedClaimsAreDetached(t *testing.T) {
 	set, custom := object.Key{Group: "apps", Kind: "StatefulSet", Namespace: "storage", Name: "db"}, object.Key{Group: "example.com", Kind: "Database", Namespace: "storage", Name: "db"}
 	owned := func(live client.Object) {
 		live.SetOwnerReferences([]metav1.OwnerReference{{Name: "db", UID: "uid-db"}, {Name: "backup", UID: "uid-backup"}})

@@ -15,17 +15,18 @@ import (
 	"wheelwright.dev/wheelwright/internal/component/helmrecord"
 )
 
-// OwnerOf returns the Component that owns an object, by its labels or through a Helm release. It is false for an object of nobody.
-func (b *Board) OwnerOf(ctx context.Context, asker object.Owner, live metav1.Object) (owner object.Owner, owned bool) {
+// OwnerOf returns the Component that owns an object, by its labels or through a Helm release. It returns false for an
+// unowned object.
+func (b *Board) OwnerOf(ctx context.Context, caller object.Owner, live metav1.Object) (owner object.Owner, owned bool) {
 	if owner, owned = object.OwnerOf(live.GetLabels()); owned {
 		return owner, true
 	}
 	release := helmrecord.ReleaseOf(live)
-	b.look(ctx, asker, func(v view) bool {
-		if in := v.namespaces[release.Namespace]; in != nil {
-			for _, one := range in.entries {
-				if one.Deployed[release.Name] != nil && (!owned || !v.leaves(one)) {
-					owner, owned = one.Owner, true
+	b.withView(ctx, caller, func(v view) bool {
+		if ns := v.namespaces[release.Namespace]; ns != nil {
+			for _, e := range ns.entries {
+				if e.Deployed[release.Name] != nil && (!owned || !v.isLeaving(e)) {
+					owner, owned = e.Owner, true
 				}
 			}
 		}
@@ -35,11 +36,11 @@ func (b *Board) OwnerOf(ctx context.Context, asker object.Owner, live metav1.Obj
 }
 
 // NeedsNodePorts reports whether an object is a Service that asks for particular node ports.
-func NeedsNodePorts(wanted *unstructured.Unstructured) bool { return len(nodePortsOf(wanted)) > 0 }
+func NeedsNodePorts(desired *unstructured.Unstructured) bool { return len(nodePortsOf(desired)) > 0 }
 
-func nodePortsOf(wanted *unstructured.Unstructured) []int32 {
+func nodePortsOf(desired *unstructured.Unstructured) []int32 {
 	service := &corev1.Service{}
-	if wanted.GetAPIVersion() != "v1" || wanted.GetKind() != "Service" || runtime.DefaultUnstructuredConverter.FromUnstructured(wanted.Object, service) != nil {
+	if desired.GetAPIVersion() != "v1" || desired.GetKind() != "Service" || runtime.DefaultUnstructuredConverter.FromUnstructured(desired.Object, service) != nil {
 		return nil
 	}
 	return nodePorts(service)
@@ -56,19 +57,19 @@ func nodePorts(service *corev1.Service) []int32 {
 // FreeNodePorts deletes the released Services that hold node ports of a wanted one, and reports whether there were any. It does not
 // wait for successors, because these may depend on the Component that needs the port. The error is a *WaitError if a Component still
 // wants such a Service.
-func (g *Guard) FreeNodePorts(ctx context.Context, wanted *unstructured.Unstructured) (freed bool, err error) {
-	ports, services := nodePortsOf(wanted), &corev1.ServiceList{}
-	if err := g.list(ctx, services, client.InNamespace(wanted.GetNamespace())); err != nil {
+func (g *Guard) FreeNodePorts(ctx context.Context, desired *unstructured.Unstructured) (freed bool, err error) {
+	ports, services := nodePortsOf(desired), &corev1.ServiceList{}
+	if err := g.list(ctx, services, client.InNamespace(desired.GetNamespace())); err != nil {
 		return false, fmt.Errorf("looking for the Service that has its node port: %w", err)
 	}
 	for i := range services.Items {
 		holder := &services.Items[i]
-		if holder.Name == wanted.GetName() || !slices.ContainsFunc(nodePorts(holder), func(port int32) bool { return slices.Contains(ports, port) }) {
+		if holder.Name == desired.GetName() || !slices.ContainsFunc(nodePorts(holder), func(port int32) bool { return slices.Contains(ports, port) }) {
 			continue
 		}
 		key := object.Key{Kind: "Service", Namespace: holder.Namespace, Name: holder.Name}
 		owner, owned := g.Board.OwnerOf(ctx, g.Owner, holder)
-		if !owned || isToRetain(holder) || len(object.Sharers(holder.Annotations)) > 0 {
+		if !owned || hasRetainPolicy(holder) || len(object.Sharers(holder.Annotations)) > 0 {
 			continue
 		}
 		if !g.Board.MayAdopt(ctx, g.Owner, owner, key, holder) || g.isWantedNext(ctx, key) {
@@ -88,7 +89,7 @@ func (g *Guard) FreeNodePorts(ctx context.Context, wanted *unstructured.Unstruct
 
 // isWantedNext is isWanted without the Components whose content is about to be replaced.
 func (g *Guard) isWantedNext(ctx context.Context, key object.Key) (wanted bool) {
-	g.Board.look(ctx, g.Owner, func(v view) bool {
+	g.Board.withView(ctx, g.Owner, func(v view) bool {
 		wanted = v.self.wants(key) || slices.ContainsFunc(v.others(), func(other *entry) bool { return other.wants(key) && !v.supersedes(other) })
 		return true
 	})
@@ -97,7 +98,7 @@ func (g *Guard) isWantedNext(ctx context.Context, key object.Key) (wanted bool) 
 
 // HasNeighbors reports whether another Component shares the namespace of owner, or owner is nested.
 func (b *Board) HasNeighbors(ctx context.Context, owner object.Owner) (has bool) {
-	b.look(ctx, owner, func(v view) bool {
+	b.withView(ctx, owner, func(v view) bool {
 		components, err := v.list(owner.Namespace)
 		has = err != nil || len(components) > 1 || v.self.Parent != nil
 		return true

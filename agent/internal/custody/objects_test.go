@@ -11,9 +11,9 @@ import (
 	"wheelwright.dev/wheelwright/agent/object"
 )
 
-func TestOnlyAReleasedServiceLosesItsNodePort(t *testing.T) {
-	wanted := &unstructured.Unstructured{}
-	if err := wanted.UnmarshalJSON([]byte(`{"apiVersion":"v1","kind":"Service","metadata":{"namespace":"shop","name":"next"},"spec":{"ports":[{"nodePort":30080}]}}`)); err != nil {
+func TestFreeNodePorts(t *testing.T) {
+	desired := &unstructured.Unstructured{}
+	if err := desired.UnmarshalJSON([]byte(`{"apiVersion":"v1","kind":"Service","metadata":{"namespace":"shop","name":"next"},"spec":{"ports":[{"nodePort":30080}]}}`)); err != nil {
 		t.Fatal(err)
 	}
 	key := object.Key{Kind: "Service", Namespace: "shop", Name: "former"}
@@ -34,12 +34,12 @@ func TestOnlyAReleasedServiceLosesItsNodePort(t *testing.T) {
 		"dropped by another":       {holder: service(30080, ownedBy("web")), members: []member{self, component("web")}, freed: true},
 		"wanted by its owner":      {holder: service(30080, ownedBy("web")), members: []member{self, component("web", wants(key))}, waits: true},
 		"wanted by a third":        {holder: service(30080, ownedBy("web")), members: []member{self, component("web"), component("third", wants(key))}, waits: true},
-		"of a release that stays":  {holder: service(30080, ofRelease), members: []member{self, component("web", deployed(key))}, waits: true},
-		"of a release that leaves": {holder: service(30080, ofRelease), members: []member{self, component("web", deployed(key), released)}, freed: true},
+		"of a release that stays":  {holder: service(30080, inRelease), members: []member{self, component("web", deployed(key))}, waits: true},
+		"of a release that leaves": {holder: service(30080, inRelease), members: []member{self, component("web", deployed(key), released)}, freed: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			guard := newGuard(t, test.members, test.holder)
-			freed, err := guard.FreeNodePorts(t.Context(), wanted)
+			freed, err := guard.FreeNodePorts(t.Context(), desired)
 			if test.waits {
 				checkVerdict(t, err, "wait: has the node port")
 			} else if err != nil {

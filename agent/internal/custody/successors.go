@@ -22,12 +22,12 @@ import (
 // childGrace is how long a deletion waits for the nested Components of a neighbor that the hub did not name. They may never be created.
 const childGrace = 20 * time.Second
 
-// WaitError says why an object is not deleted yet. A change of the Board ends the wait.
+// WaitError explains why an object is not deleted yet. The check is repeated when the Board changes.
 type WaitError struct{ Why string }
 
 func (e *WaitError) Error() string { return e.Why }
 
-// view is one consistent look at the Board, on behalf of one Component. It holds the mutex.
+// view is a consistent view of the Board for one Component. The mutex is held while it is in use.
 type view struct {
 	*Board
 	ctx  context.Context
@@ -36,13 +36,13 @@ type view struct {
 	listed map[string][]corev1alpha1.Component
 	// final also waits for the objects of steps and post traits.
 	final bool
-	// byHelm is set for the deletions of a Helm operation, which knows best what its own releases want.
+	// byHelm is set for the deletions of a Helm operation, which is authoritative for its own releases.
 	byHelm bool
 }
 
-// look calls do with a view. An answer that makes the Component wait must be followed by a wake-up, so it subscribes the Component unless
-// do returns true.
-func (b *Board) look(ctx context.Context, owner object.Owner, do func(view) (done bool)) {
+// withView calls do with a view. If do returns false, the Component is waiting, and is subscribed to changes in its
+// namespace.
+func (b *Board) withView(ctx context.Context, owner object.Owner, do func(view) (done bool)) {
 	if b == nil {
 		return
 	}
@@ -57,7 +57,8 @@ func (b *Board) look(ctx context.Context, owner object.Owner, do func(view) (don
 	}
 }
 
-// current returns the entry of a Component if it is of the generation in the cache. exists is false only if the Component does not.
+// current returns a Component's entry, or nil if it is older than the cached generation. exists is false only if the
+// Component is known to be gone.
 func (v view) current(name types.NamespacedName) (found *entry, exists bool) {
 	components, err := v.list(name.Namespace)
 	for i := range components {
@@ -96,34 +97,35 @@ func keyOf(owner object.Owner) object.Key {
 const maxDepth = 16
 
 // lineage returns an entry and its known ancestors, innermost first.
-func (v view) lineage(of *entry) []*entry {
+func (v view) lineage(e *entry) []*entry {
 	var lineage []*entry
-	for of != nil && len(lineage) < maxDepth {
-		if lineage = append(lineage, of); of.Parent == nil {
+	for e != nil && len(lineage) < maxDepth {
+		if lineage = append(lineage, e); e.Parent == nil {
 			break
 		}
-		of = v.entryOf(*of.Parent)
+		e = v.entryOf(*e.Parent)
 	}
 	return lineage
 }
 
-// leaves reports whether a Component is being deleted or is about to be. It wants nothing then.
-func (v view) leaves(of *entry) bool {
-	lineage := v.lineage(of)
-	for i, one := range lineage {
-		if one.Deleting || one.Handover.Release || i > 0 && one.isRecorded() && !one.wants(keyOf(lineage[i-1].Owner)) {
+// isLeaving reports whether a Component is being deleted or is about to be. It then wants no objects.
+func (v view) isLeaving(e *entry) bool {
+	lineage := v.lineage(e)
+	for i, ancestor := range lineage {
+		if ancestor.Deleting || ancestor.Handover.Release || i > 0 && ancestor.isRecorded() && !ancestor.wants(keyOf(lineage[i-1].Owner)) {
 			return true
 		}
 	}
 	return false
 }
 
-// others returns the Components whose wishes count for self, by name. One that a user applied cannot hold up what the hub delivered.
+// others returns the Components whose intents affect self, sorted by name. A standalone Component cannot block a
+// dispatched one.
 func (v view) others() []*entry {
 	namespaces := sets.New[string]()
-	for _, one := range v.lineage(v.self) {
-		namespaces.Insert(one.Owner.Namespace)
-		for _, successor := range one.Handover.Successors { // a Space can move to another namespace
+	for _, e := range v.lineage(v.self) {
+		namespaces.Insert(e.Owner.Namespace)
+		for _, successor := range e.Handover.Successors { // a Space can move to another namespace
 			namespaces.Insert(successor.Namespace)
 		}
 	}
@@ -131,45 +133,46 @@ func (v view) others() []*entry {
 	for _, namespace := range sets.List(namespaces) {
 		entries := v.namespace(namespace).entries
 		for _, name := range slices.Sorted(maps.Keys(entries)) {
-			if one := entries[name]; one != v.self && (one.Dispatched || !v.self.Dispatched) && !v.leaves(one) {
-				others = append(others, one)
+			if e := entries[name]; e != v.self && (e.Dispatched || !v.self.Dispatched) && !v.isLeaving(e) {
+				others = append(others, e)
 			}
 		}
 	}
 	return others
 }
 
-// awaited names a Component that may want objects of self and has not said so yet, or is "".
+// awaited names a Component that may want objects of self but has not recorded its intent yet, or returns "".
 func (v view) awaited() string {
 	lineage := v.lineage(v.self)
-	for _, one := range lineage {
-		if one.Parent != nil {
-			v.subscribe(v.self.Owner, one.Parent.Namespace)
-			parent, exists := v.current(nameOf(*one.Parent))
+	for _, ancestor := range lineage {
+		if ancestor.Parent != nil {
+			v.subscribe(v.self.Owner, ancestor.Parent.Namespace)
+			parent, exists := v.current(nameOf(*ancestor.Parent))
 			if parent == nil && exists {
-				return "Component " + one.Parent.Name
+				return "Component " + ancestor.Parent.Name
 			}
-			// Somebody deleted a child that is still wanted. That is no handover, and the parent waits to create it again.
-			if parent != nil && one.Deleting && !v.leaves(parent) && parent.wants(keyOf(one.Owner)) {
+			// A child that is still wanted was deleted externally. That is not a handover: the parent is waiting to
+			// recreate it.
+			if parent != nil && ancestor.Deleting && !v.isLeaving(parent) && parent.wants(keyOf(ancestor.Owner)) {
 				break
 			}
 		}
-		if !v.leaves(one) && !(v.byHelm && one == v.self) {
-			if name := v.unrecorded(one, 0); name != "" {
+		if !v.isLeaving(ancestor) && !(v.byHelm && ancestor == v.self) {
+			if name := v.unrecorded(ancestor, 0); name != "" {
 				return name
 			}
 		}
-		if name := v.follow(one); name != "" {
+		if name := v.pendingSuccessor(ancestor); name != "" {
 			return name
 		}
 	}
 	return v.unseenNeighbor()
 }
 
-// follow names a successor of a Component that has not recorded what it wants, or is "". The hub withdraws a Component only after its
-// successors have arrived, so for a deleted one, a missing successor is gone for good.
-func (v view) follow(of *entry) string {
-	statement, arrived := of.Handover, of.Deleting
+// pendingSuccessor names a successor that has not recorded its intent, or returns "". The hub withdraws a Component
+// only after its successors have arrived, so if the Component is deleted, a missing successor will never come.
+func (v view) pendingSuccessor(e *entry) string {
+	statement, arrived := e.Handover, e.Deleting
 	if arrived && !statement.Release {
 		return "" // the statement is of an earlier change
 	}
@@ -184,19 +187,20 @@ func (v view) follow(of *entry) string {
 		if !exists && arrived || next == v.self && next.Deleting {
 			continue
 		}
-		if name := v.followOne(successor, next, statement, arrived); name != "" {
+		if name := v.checkSuccessor(successor, next, statement, arrived); name != "" {
 			return name
 		}
 	}
 	return ""
 }
 
-// followOne also follows a successor of a later change, which may have passed the objects on. Sequences grow along such a chain, so it ends.
-func (v view) followOne(successor handover.Successor, next *entry, statement handover.Statement, arrived bool) string {
+// checkSuccessor checks one successor, and follows its own successors if a later change may have passed the objects on.
+// Sequences increase along such a chain, so the recursion terminates.
+func (v view) checkSuccessor(successor handover.Successor, next *entry, statement handover.Statement, arrived bool) string {
 	if next == nil {
 		return "Component " + successor.Name
 	}
-	leaves, isLater := v.leaves(next), next.Handover.Sequence > statement.Sequence
+	leaves, isLater := v.isLeaving(next), next.Handover.Sequence > statement.Sequence
 	isNamed := !leaves && strings.HasPrefix(next.Revision, successor.Digest)
 	if !isNamed && !isLater && !arrived {
 		return "Component " + successor.Name
@@ -207,20 +211,20 @@ func (v view) followOne(successor handover.Successor, next *entry, statement han
 		}
 	}
 	if isLater && !isNamed {
-		return v.follow(next)
+		return v.pendingSuccessor(next)
 	}
 	return ""
 }
 
-// unrecorded names a Component, or one nested in it, that has not recorded what it wants, or is "".
-func (v view) unrecorded(of *entry, depth int) string {
-	if !of.isRecorded() || v.final && !of.Final && !slices.Contains(v.lineage(v.self), of) {
-		return "Component " + of.Owner.Name
+// unrecorded names the Component or descendant that has not recorded its intent, or returns "".
+func (v view) unrecorded(e *entry, depth int) string {
+	if !e.isRecorded() || v.final && !e.Final && !slices.Contains(v.lineage(v.self), e) {
+		return "Component " + e.Owner.Name
 	}
-	for _, name := range slices.SortedFunc(maps.Keys(of.Children), byName) {
+	for _, name := range slices.SortedFunc(maps.Keys(e.Children), byName) {
 		v.subscribe(v.self.Owner, name.Namespace)
 		child, _ := v.current(name)
-		if child == nil || child.SpecHash != of.Children[name] || depth == maxDepth {
+		if child == nil || child.SpecHash != e.Children[name] || depth == maxDepth {
 			return "Component " + name.Name
 		}
 		if name := v.unrecorded(child, depth+1); name != "" {
@@ -232,8 +236,9 @@ func (v view) unrecorded(of *entry, depth int) string {
 
 func byName(a, b types.NamespacedName) int { return strings.Compare(a.String(), b.String()) }
 
-// unseenNeighbor names a Component of the namespace that the agent has yet to look at, or is "". It covers restarts, and new owners
-// that the hub does not know to be successors. Unlike a successor, a broken neighbor delays nothing.
+// unseenNeighbor names a Component of the namespace that has not been reconciled yet, or returns "". It covers
+// restarts, and new owners that the hub does not know as successors. Unlike a successor, a broken neighbor delays
+// nothing.
 func (v view) unseenNeighbor() string {
 	components, err := v.list(v.self.Owner.Namespace)
 	if err != nil {
@@ -248,7 +253,7 @@ func (v view) unseenNeighbor() string {
 		found := v.entryOf(object.OwnerFor(component))
 		switch {
 		case found == nil, found.Generation < component.Generation, !found.Seen && !found.isRecorded():
-		case v.leaves(found) || v.self.Dispatched && !found.Dispatched:
+		case v.isLeaving(found) || v.self.Dispatched && !found.Dispatched:
 			continue
 		case found.Fetching, time.Since(v.self.since) < childGrace && v.lacksChild(found):
 		default:
@@ -262,8 +267,8 @@ func (v view) unseenNeighbor() string {
 	return slices.Min(unseen)
 }
 
-func (v view) lacksChild(of *entry) bool {
-	for name := range of.Children {
+func (v view) lacksChild(e *entry) bool {
+	for name := range e.Children {
 		if _, exists := v.current(name); !exists {
 			return true
 		}
@@ -271,10 +276,10 @@ func (v view) lacksChild(of *entry) bool {
 	return false
 }
 
-// wanter returns a Component that wants an object of self, or nil. That can be self, if the object moves between its outputs and its Helm release.
-func (v view) wanter(key object.Key) *entry {
+// claimant returns a Component that wants an object of self, or nil. That can be self, if the object moves between its outputs and its Helm release.
+func (v view) claimant(key object.Key) *entry {
 	_, isOutput := v.self.Outputs[key]
-	if (v.byHelm && isOutput && v.self.Rendered || !v.byHelm && anyHas(v.self.Releases, key)) && !v.leaves(v.self) {
+	if (v.byHelm && isOutput && v.self.Rendered || !v.byHelm && anyHas(v.self.Releases, key)) && !v.isLeaving(v.self) {
 		return v.self
 	}
 	for _, other := range v.others() {
@@ -289,10 +294,10 @@ func undecided(name string) error {
 	return &WaitError{Why: "waits until it is known which objects " + name + " wants"}
 }
 
-// checkUnwanted returns a *WaitError unless it is certain that nobody wants an object.
+// checkUnwanted returns a *WaitError unless it is certain that no Component wants the object.
 func (v view) checkUnwanted(key object.Key) error {
-	if wanter := v.wanter(key); wanter != nil {
-		return &WaitError{Why: "waits to be adopted by Component " + wanter.Owner.Name}
+	if claimant := v.claimant(key); claimant != nil {
+		return &WaitError{Why: "waits to be adopted by Component " + claimant.Owner.Name}
 	}
 	if name := v.awaited(); name != "" {
 		return undecided(name)
@@ -304,19 +309,19 @@ func (v view) checkUnwanted(key object.Key) error {
 // renders its chart again.
 func (v view) hasReleased(owner *entry, key object.Key, live metav1.Object) bool {
 	if _, isTracked := object.OwnerOf(live.GetLabels()); !isTracked {
-		return v.leaves(owner) || owner.Releases[helmrecord.ReleaseOf(live).Name] != nil && !owner.wants(key)
+		return v.isLeaving(owner) || owner.Releases[helmrecord.ReleaseOf(live).Name] != nil && !owner.wants(key)
 	}
-	return v.leaves(owner) || owner.isRecorded() && !owner.wants(key)
+	return v.isLeaving(owner) || owner.isRecorded() && !owner.wants(key)
 }
 
-// supersedes reports whether the change that self belongs to replaces the content that another Component still has. What that wants no
-// longer counts against self: its update may be waiting for self to become healthy.
+// supersedes reports whether self's change replaces the content that another Component still has. The other's intent
+// then no longer blocks self, because its update may be waiting for self to become healthy.
 func (v view) supersedes(other *entry) bool {
 	lineage, otherLineage := v.lineage(v.self), v.lineage(other)
 	own, theirs := lineage[len(lineage)-1], otherLineage[len(otherLineage)-1]
-	isOutdated := func(one *entry) bool {
+	isOutdated := func(e *entry) bool {
 		return slices.ContainsFunc(own.Handover.Successors, func(successor handover.Successor) bool {
-			return successor.Namespace == one.Owner.Namespace && successor.Name == one.Owner.Name && !strings.HasPrefix(one.Revision, successor.Digest)
+			return successor.Namespace == e.Owner.Namespace && successor.Name == e.Owner.Name && !strings.HasPrefix(e.Revision, successor.Digest)
 		})
 	}
 	return isOutdated(theirs) && !isOutdated(own) && theirs.Handover.Sequence <= own.Handover.Sequence
@@ -324,32 +329,32 @@ func (v view) supersedes(other *entry) bool {
 
 // Leaves reports whether a Component is being deleted, or is about to be. b may be nil.
 func (b *Board) Leaves(ctx context.Context, owner object.Owner) (leaves bool) {
-	b.look(ctx, owner, func(v view) bool {
-		leaves = v.leaves(v.self)
+	b.withView(ctx, owner, func(v view) bool {
+		leaves = v.isLeaving(v.self)
 		return true
 	})
 	return leaves
 }
 
-// MayAdopt reports whether adopter may take an object from its owner, which is so once that has released it. b may be nil.
-func (b *Board) MayAdopt(ctx context.Context, adopter, owner object.Owner, key object.Key, live metav1.Object) (may bool) {
-	b.look(ctx, adopter, func(v view) bool {
+// MayAdopt reports whether adopter may take an object, which requires that its owner has released it. b may be nil.
+func (b *Board) MayAdopt(ctx context.Context, adopter, owner object.Owner, key object.Key, live metav1.Object) (allowed bool) {
+	b.withView(ctx, adopter, func(v view) bool {
 		found, _ := v.current(nameOf(owner))
-		if may = found != nil && found.Owner == owner && !v.leaves(v.self) && (v.hasReleased(found, key, live) || v.supersedes(found)); !may {
+		if allowed = found != nil && found.Owner == owner && !v.isLeaving(v.self) && (v.hasReleased(found, key, live) || v.supersedes(found)); !allowed {
 			v.subscribe(adopter, owner.Namespace)
 		}
 		return true
 	})
-	return may
+	return allowed
 }
 
-// Succession is what the other Components mean for the deletion of one.
+// Succession describes how other Components affect the deletion of a Component.
 type Succession struct {
-	// Wait is a *WaitError while that is not known.
+	// Wait is a *WaitError while their intents are unknown.
 	Wait error
 	// Returns is set if the hub has reverted the removal, and creates a Component of the same name again.
 	Returns bool
-	// Objects and Releases each describe one thing of the Component that a successor wants, or are "".
+	// Objects and Releases describe one object and one release that a successor wants, or are "".
 	Objects, Releases string
 	// SameIdentity is set if the successor that wants the release can adopt it.
 	SameIdentity bool
@@ -357,11 +362,11 @@ type Succession struct {
 
 // SuccessionOf examines a deleted Component that has these objects, and the Helm releases of its intent.
 func (b *Board) SuccessionOf(ctx context.Context, owner object.Owner, objects []object.Key) (found Succession) {
-	b.look(ctx, owner, func(v view) bool {
+	b.withView(ctx, owner, func(v view) bool {
 		if name := v.awaited(); name != "" {
 			found.Wait = undecided(name)
 		}
-		found.Returns = v.returns()
+		found.Returns = v.isReinstated()
 		for _, other := range v.others() {
 			v.addClaims(&found, other, objects)
 		}
@@ -372,11 +377,11 @@ func (b *Board) SuccessionOf(ctx context.Context, owner object.Owner, objects []
 
 func (v view) addClaims(found *Succession, other *entry, objects []object.Key) {
 	objects = slices.Clip(objects)
-	for name, ofRelease := range v.self.Deployed {
+	for name, releaseObjects := range v.self.Deployed {
 		if _, wants := other.Releases[name]; (wants || other.Deployed[name] != nil) && other.Owner.Namespace == v.self.Owner.Namespace {
 			found.Releases, found.SameIdentity = fmt.Sprintf("Component %s wants Helm release %s", other.Owner.Name, name), sameIdentity(v.self, other)
 		} else {
-			objects = append(objects, ofRelease.UnsortedList()...)
+			objects = append(objects, releaseObjects.UnsortedList()...)
 		}
 	}
 	for _, key := range objects {
@@ -390,14 +395,14 @@ func sameIdentity(a, b *entry) bool {
 	return a.Dispatched == b.Dispatched && a.Account == b.Account && a.Owner.Namespace == b.Owner.Namespace
 }
 
-// returns reports whether a later change names self as a successor.
-func (v view) returns() bool {
+// isReinstated reports whether a later change names self as a successor.
+func (v view) isReinstated() bool {
 	if !v.self.Handover.Release {
 		return false
 	}
 	for _, other := range v.namespace(v.self.Owner.Namespace).entries {
 		if other.Handover.Release && other.Handover.Sequence > v.self.Handover.Sequence &&
-			slices.ContainsFunc(other.Handover.Successors, func(one handover.Successor) bool { return one.Name == v.self.Owner.Name }) {
+			slices.ContainsFunc(other.Handover.Successors, func(successor handover.Successor) bool { return successor.Name == v.self.Owner.Name }) {
 			return true
 		}
 	}
@@ -410,29 +415,30 @@ type ReleaseOwner struct {
 	Exists bool
 	// Leaves is set if it has released everything.
 	Leaves bool
-	// SameIdentity is set if both act with the same permissions. Helm does what a record says, so no other one may adopt the records.
+	// SameIdentity is set if both act with the same permissions. Helm acts on a record's content, so no other identity
+	// may adopt the records.
 	SameIdentity bool
-	// Awaitable is set if the asker should wait for a release instead of failing, because the hub's changes arrive in any order.
+	// Awaitable is set if the caller should wait for a release instead of failing, because the hub's changes arrive in any order.
 	Awaitable bool
 }
 
-// ReleaseOwnerOf describes owner to asker, which can wait for a change with Await.
-func (b *Board) ReleaseOwnerOf(ctx context.Context, asker, owner object.Owner) (described ReleaseOwner) {
-	b.look(ctx, asker, func(v view) bool {
+// ReleaseOwnerOf returns the state of owner as caller sees it. caller can wait for a change with Await.
+func (b *Board) ReleaseOwnerOf(ctx context.Context, caller, owner object.Owner) (state ReleaseOwner) {
+	b.withView(ctx, caller, func(v view) bool {
 		found, exists := v.current(nameOf(owner))
-		described = ReleaseOwner{Exists: exists && (found == nil || found.Owner == owner), Awaitable: v.self.Dispatched}
-		if described.Exists && found != nil {
-			described.SameIdentity = sameIdentity(v.self, found)
-			described.Leaves = (v.leaves(found) || described.SameIdentity && v.supersedes(found)) && !v.leaves(v.self)
+		state = ReleaseOwner{Exists: exists && (found == nil || found.Owner == owner), Awaitable: v.self.Dispatched}
+		if state.Exists && found != nil {
+			state.SameIdentity = sameIdentity(v.self, found)
+			state.Leaves = (v.isLeaving(found) || state.SameIdentity && v.supersedes(found)) && !v.isLeaving(v.self)
 		}
 		return true
 	})
-	return described
+	return state
 }
 
 // AwaitsRelease names a Component that is going to adopt a Helm release of owner, or is "".
 func (b *Board) AwaitsRelease(ctx context.Context, owner object.Owner, release string) (name string) {
-	b.look(ctx, owner, func(v view) bool {
+	b.withView(ctx, owner, func(v view) bool {
 		for _, other := range v.others() {
 			if _, wants := other.Releases[release]; wants && v.self.Deleting && other.AwaitsChart && sameIdentity(v.self, other) {
 				name = other.Owner.Name

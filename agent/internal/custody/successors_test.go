@@ -12,7 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/object"
 )
 
-func TestAnObjectIsDeletedOnlyIfItIsKnownToBeUnwanted(t *testing.T) {
+func TestCheckDeletesOnlyUnwantedObjects(t *testing.T) {
 	type all = []member
 	alone, handing, gone := component("old"), component("old", handsTo(1, "new")), component("old", handsTo(1, "new"), released, deleting)
 	for name, test := range map[string]struct {
@@ -75,7 +75,7 @@ func TestAnObjectIsDeletedOnlyIfItIsKnownToBeUnwanted(t *testing.T) {
 	}
 }
 
-func TestAWaitingDeletionIsWoken(t *testing.T) {
+func TestWaitingDeletionIsEnqueued(t *testing.T) {
 	for name, test := range map[string]struct {
 		key           object.Key
 		self, awaited member
@@ -95,14 +95,14 @@ func TestAWaitingDeletionIsWoken(t *testing.T) {
 			record(guard.Board, test.awaited)
 			queue.ShutDown() // so that Get does not block
 			if request, _ := queue.Get(); request.NamespacedName != nameOf(old) {
-				t.Errorf("woke %q", request)
+				t.Errorf("enqueued %q", request)
 			}
 			checkVerdict(t, guard.Check(t.Context(), test.key, live, false), "delete")
 		})
 	}
 }
 
-func TestOnlyAReleasedObjectIsAdopted(t *testing.T) {
+func TestMayAdopt(t *testing.T) {
 	adopter, tracked := component("new", wants(config)), ownedBy("old")
 	outdated := component("old", wants(config), revision("z-1"), handsTo(1))
 	for name, test := range map[string]struct {
@@ -122,10 +122,10 @@ func TestOnlyAReleasedObjectIsAdopted(t *testing.T) {
 		"the owner's update is pending":      {outdated, component("new", handsTo(2, "old", "new")), tracked, true},
 		"the owner has a later change":       {outdated, component("new", handsTo(0, "old", "new")), tracked, false},
 		"both updates are pending":           {outdated, component("new", handsTo(2, "old", "new"), revision("z-1")), tracked, false},
-		"a release that is not upgraded":     {component("old", deployed(config)), adopter, ofRelease, false},
-		"a release whose chart is not known": {component("old", deployed(config), installs()), adopter, ofRelease, false},
-		"a release whose chart has it":       {component("old", deployed(config), installs(config)), adopter, ofRelease, false},
-		"a release whose chart dropped it":   {component("old", deployed(config), installs(data)), adopter, ofRelease, true},
+		"a release that is not upgraded":     {component("old", deployed(config)), adopter, inRelease, false},
+		"a release whose chart is not known": {component("old", deployed(config), installs()), adopter, inRelease, false},
+		"a release whose chart has it":       {component("old", deployed(config), installs(config)), adopter, inRelease, false},
+		"a release whose chart dropped it":   {component("old", deployed(config), installs(data)), adopter, inRelease, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			board := newGuard(t, []member{test.owner, test.adopter}).Board
@@ -136,7 +136,7 @@ func TestOnlyAReleasedObjectIsAdopted(t *testing.T) {
 	}
 }
 
-func TestSuccessionOfADeletedComponent(t *testing.T) {
+func TestSuccessionOf(t *testing.T) {
 	const wantsRelease = "Component new wants Helm release db"
 	for name, test := range map[string]struct {
 		other member
@@ -165,18 +165,18 @@ func TestSuccessionOfADeletedComponent(t *testing.T) {
 	}
 }
 
-func TestWhenAHelmReleasePassesOn(t *testing.T) {
+func TestReleaseOwnerOf(t *testing.T) {
 	for name, test := range map[string]struct {
 		owner member
 		want  ReleaseOwner
 	}{
-		"its owner stays":           {component("old"), ReleaseOwner{Exists: true, SameIdentity: true}},
-		"its owner is released":     {component("old", released), ReleaseOwner{Exists: true, SameIdentity: true, Leaves: true}},
-		"its owner is unseen":       {component("old", released, unseen), ReleaseOwner{Exists: true}},
-		"its owner has an account":  {component("old", released, account("other")), ReleaseOwner{Exists: true, Leaves: true}},
-		"a user applied its owner":  {component("old", deleting, byUser), ReleaseOwner{Exists: true, Leaves: true}},
-		"its owner has been reborn": {component("old", func(m *member) { m.Owner.UID = "later" }), ReleaseOwner{}},
-		"its owner is gone":         {component("third"), ReleaseOwner{}},
+		"its owner stays":          {component("old"), ReleaseOwner{Exists: true, SameIdentity: true}},
+		"its owner is released":    {component("old", released), ReleaseOwner{Exists: true, SameIdentity: true, Leaves: true}},
+		"its owner is unseen":      {component("old", released, unseen), ReleaseOwner{Exists: true}},
+		"its owner has an account": {component("old", released, account("other")), ReleaseOwner{Exists: true, Leaves: true}},
+		"a user applied its owner": {component("old", deleting, byUser), ReleaseOwner{Exists: true, Leaves: true}},
+		"its owner was recreated":  {component("old", func(m *member) { m.Owner.UID = "later" }), ReleaseOwner{}},
+		"its owner is gone":        {component("third"), ReleaseOwner{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			test.want.Awaitable = true
