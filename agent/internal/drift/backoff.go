@@ -2,8 +2,8 @@ package drift
 
 import "time"
 
-// Drift that keeps returning is corrected at once at first, and then after pauses that double. Two controllers that want different values
-// would otherwise overwrite each other as fast as the API server answers.
+// Recurring drift is corrected immediately at first, and then with exponential backoff. Two controllers that want
+// different values would otherwise overwrite each other in a hot loop.
 const (
 	promptCorrections = 10
 	firstPause        = time.Second

@@ -1,5 +1,3 @@
-// Package drift compares live objects with manifests that Helm applied. Server-side apply cannot do this: it rejects unknown fields
-// and duplicate list keys, which Helm accepts and many charts have.
 package drift
 
 import (

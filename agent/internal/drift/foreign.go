@@ -42,7 +42,7 @@ func sharedLists(object *unstructured.Unstructured) []sharedList {
 	return lists
 }
 
-// items is false for a malformed list, which is left for the API server to reject.
+// items returns false for a malformed list, which is left for the API server to reject.
 func (l sharedList) items() ([]any, bool) {
 	value, _, err := unstructured.NestedFieldNoCopy(l.parent, l.path...)
 	items, isList := value.([]any)
@@ -99,7 +99,7 @@ func KeepForeign(desired, live *unstructured.Unstructured, previous Entries) *un
 // merge returns own and the foreign entries of live. It keeps the live order if it can, so that a platform's order is not drift.
 func merge(own, live []any, previous []string) []any {
 	wanted, present := identitiesOf(own), identitiesOf(live)
-	// An expression for the key of an applied one that is missing is an edit of that one.
+	// If an applied expression is missing, another expression with its key counts as an edit of it.
 	var editedKeys []string
 	isComplete := true
 	for i, identity := range wanted {
