@@ -17,19 +17,19 @@ import (
 // maxStates bounds the nested Components that one request applies to.
 const maxStates = 8
 
-// Question is a request and what the cluster has of its subject.
+// Question is a request together with the state of its target on the cluster.
 type Question struct {
 	Request corev1alpha1.ObservedRequest
-	// Revision is that of the request's Component, or "" if the hub is deleting it.
+	// Revision is the revision of the target Component, or "" if the hub is deleting it.
 	Revision string
 	// Family is the Component, followed by those that are nested in it. It is empty if there is none.
 	Family []*corev1alpha1.Component
-	// Last is the previous answer to the same question, or the zero value.
+	// Last is the previous answer to the same query, or the zero value.
 	Last corev1alpha1.RequestAnswer
 	Now  time.Time
 }
 
-// Answer returns what the hub is told. Its result is empty until the Component's next reconcile.
+// Answer returns the answer for the hub. Its result is empty while it depends on the Component's next reconcile.
 func (q Question) Answer() corev1alpha1.RequestAnswer {
 	switch {
 	case q.Last.Result.IsFinal() || q.Last.Result == corev1alpha1.RequestPending:
@@ -39,7 +39,7 @@ func (q Question) Answer() corev1alpha1.RequestAnswer {
 	case q.Request.State == "":
 		return q.offer()
 	}
-	return q.outcome()
+	return q.signedResult()
 }
 
 func answer(result corev1alpha1.RequestResult, format string, args ...any) corev1alpha1.RequestAnswer {
@@ -57,7 +57,7 @@ func (q Question) isCurrent() bool {
 	return q.Family[0].Spec.Revision != "" && isDeleting(q.Family[0])
 }
 
-// offer names the states that the action applies to.
+// offer returns the states that the action applies to, for the hub to sign.
 func (q Question) offer() corev1alpha1.RequestAnswer {
 	switch {
 	case len(q.Family) == 0:
@@ -71,7 +71,7 @@ func (q Question) offer() corev1alpha1.RequestAnswer {
 	case slices.ContainsFunc(q.Family, func(member *corev1alpha1.Component) bool { return hasApplied(member, q.Request) }):
 		return answer(corev1alpha1.RequestRefused, "the request was applied before") // the hub was restored from a backup
 	}
-	// The workflow of a parent is left alone if that of a nested Component is the one that waits.
+	// If a nested Component is waiting, the request targets it and not its parent.
 	subjects := slices.DeleteFunc(slices.Clone(q.Family), func(member *corev1alpha1.Component) bool { return Reason(member) == "" })
 	if len(subjects) == 0 {
 		subjects = q.Family[:1]
@@ -82,9 +82,9 @@ func (q Question) offer() corev1alpha1.RequestAnswer {
 		switch _, err := Apply(subject, q.Request, q.Now); {
 		case err != nil:
 			refusal = cmp.Or(refusal, err)
-		case began(subject).Unix() > q.Request.Created:
+		case stateSince(subject).Unix() > q.Request.Created:
 			return answer(corev1alpha1.RequestRefused, "its present state began at %s, after the request was made: check it, and make another request",
-				began(subject).UTC().Format(time.RFC3339))
+				stateSince(subject).UTC().Format(time.RFC3339))
 		default:
 			states = append(states, State(subject))
 		}
@@ -95,8 +95,8 @@ func (q Question) offer() corev1alpha1.RequestAnswer {
 	return corev1alpha1.RequestAnswer{Result: corev1alpha1.RequestPending, State: strings.Join(states[:min(len(states), maxStates)], " ")}
 }
 
-// began is when a Component began to wait, or else when its workflow started.
-func began(component *corev1alpha1.Component) time.Time {
+// stateSince returns when a Component started waiting, or else when its workflow started.
+func stateSince(component *corev1alpha1.Component) time.Time {
 	if Reason(component) != "" {
 		return component.Status.AwaitedActions[0].Since.Time
 	}
@@ -106,8 +106,8 @@ func began(component *corev1alpha1.Component) time.Time {
 	return time.Time{}
 }
 
-// outcome follows a request that is signed for some states.
-func (q Question) outcome() corev1alpha1.RequestAnswer {
+// signedResult returns the result of a request that is signed for specific states.
+func (q Question) signedResult() corev1alpha1.RequestAnswer {
 	if len(q.Family) == 0 && q.Revision == "" {
 		return answer(corev1alpha1.RequestSucceeded, "the Component is deleted")
 	}
@@ -133,7 +133,7 @@ func (q Question) outcome() corev1alpha1.RequestAnswer {
 	return answer(corev1alpha1.RequestRefused, "the Component or its workflow has changed since the request was made")
 }
 
-// progress is the result of a request that was applied.
+// progress returns the result of an applied request.
 func (q Question) progress(applied []*corev1alpha1.Component) corev1alpha1.RequestAnswer {
 	root := q.Family[0]
 	switch {
@@ -150,7 +150,7 @@ func (q Question) progress(applied []*corev1alpha1.Component) corev1alpha1.Reque
 			return answer(corev1alpha1.RequestFailed, "%s", readyMessage(member))
 		}
 	}
-	for _, member := range q.Family { // it would keep the request running until that expires
+	for _, member := range q.Family { // a waiting member would keep the request running until it expires
 		if reason := Reason(member); reason != "" {
 			return answer(corev1alpha1.RequestFailed, "the request to %s was applied, but Component %s waits with reason %s: %s",
 				action.Word(q.Request.Action), member.Name, reason, readyMessage(member))

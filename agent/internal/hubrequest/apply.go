@@ -59,37 +59,37 @@ func Apply(component *corev1alpha1.Component, request corev1alpha1.ObservedReque
 	return effect, nil
 }
 
-// nextRun is nil if the request leaves the run as it is.
+// nextRun returns the run after the request, or nil if it is unchanged.
 func nextRun(component *corev1alpha1.Component, request corev1alpha1.ObservedRequest, now metav1.Time) (*workflow.Run, error) {
-	reason, run, asked := Reason(component), currentRun(component, component.Status), request.Action
+	reason, run, requested := Reason(component), currentRun(component, component.Status), request.Action
 	switch {
 	case reason == condition.ReasonDeletionBlocked:
-		if asked != corev1alpha1.ActionTerminate {
+		if requested != corev1alpha1.ActionTerminate {
 			return nil, errors.New("its signature is not accepted, so the delete workflow can only be terminated")
 		}
 		if run == nil {
-			begun := workflow.Begin(storedRun(component.Status), "", workflow.Delete, now)
-			run = &begun
+			started := workflow.Begin(storedRun(component.Status), "", workflow.Delete, now)
+			run = &started
 		}
 	case !isDeleting(component) && meta.IsStatusConditionFalse(component.Status.Conditions, condition.Verified):
 		return nil, errors.New("the agent does not accept the Component: " + meta.FindStatusCondition(component.Status.Conditions, condition.Verified).Message)
 	case reason == condition.ReasonStatusLost:
-		if asked != corev1alpha1.ActionSkip && asked != corev1alpha1.ActionRestart || request.Step != "" {
+		if requested != corev1alpha1.ActionSkip && requested != corev1alpha1.ActionRestart || request.Step != "" {
 			return nil, errors.New("its status was lost: use skip, or restart without a step")
 		}
 		return nil, nil
-	case asked == corev1alpha1.ActionSkip:
+	case requested == corev1alpha1.ActionSkip:
 		return nil, fmt.Errorf("only a workflow with reason %s can be skipped", condition.ReasonStatusLost)
-	case asked == corev1alpha1.ActionRetry:
-		return retried(component, run, request.State != "")
+	case requested == corev1alpha1.ActionRetry:
+		return retryRun(component, run, request.State != "")
 	case run == nil:
 		return nil, errors.New("no workflow has started")
 	case request.OnlyWaiting && reason == "":
-		return nil, fmt.Errorf("the workflow does not wait for an action: to %s it anyway, name the cluster", action.Word(asked))
-	case reason == condition.ReasonConfirmationRequired && asked != corev1alpha1.ActionResume && asked != corev1alpha1.ActionTerminate:
+		return nil, fmt.Errorf("the workflow does not wait for an action: to %s it anyway, name the cluster", action.Word(requested))
+	case reason == condition.ReasonConfirmationRequired && requested != corev1alpha1.ActionResume && requested != corev1alpha1.ActionTerminate:
 		return nil, errors.New("the delete workflow waits for confirmation: use resume or terminate")
 	}
-	verb := action.Word(asked)
+	verb := action.Word(requested)
 	if request.Step != "" {
 		verb += ":" + request.Step
 	}
@@ -97,7 +97,7 @@ func nextRun(component *corev1alpha1.Component, request corev1alpha1.ObservedReq
 	return &next, err
 }
 
-func retried(component *corev1alpha1.Component, run *workflow.Run, isSigned bool) (*workflow.Run, error) {
+func retryRun(component *corev1alpha1.Component, run *workflow.Run, isSigned bool) (*workflow.Run, error) {
 	switch reason := Reason(component); {
 	case reason == condition.ReasonWorkflowFailed || reason == condition.ReasonWorkflowTerminated:
 		next, err := workflow.Retry(*run)
@@ -111,27 +111,29 @@ func retried(component *corev1alpha1.Component, run *workflow.Run, isSigned bool
 	case reason != "":
 		return nil, fmt.Errorf("nothing has failed, but the workflow waits with reason %s", reason)
 	case run != nil && !run.Finished():
-		return hurried(*run, isSigned)
+		return skipBackoff(*run, isSigned)
 	}
 	return nil, errors.New("no workflow or Job has failed")
 }
 
-// hurried starts the next try of a step that the agent retries by itself. A try that is under way is never interrupted: the request then
-// only follows its result. That includes a signed request whose step has recovered meanwhile, which the state does not show.
-func hurried(run workflow.Run, isSigned bool) (*workflow.Run, error) {
+// skipBackoff starts the next attempt of a step that the agent retries automatically. A running attempt is never
+// interrupted: the request then only reports its result. The same holds for a signed request whose step has recovered
+// meanwhile, which the state does not show.
+func skipBackoff(run workflow.Run, isSigned bool) (*workflow.Run, error) {
 	isFailing := func(step workflow.StepStatus) bool { return !step.Finished() && step.LastError != "" }
-	at := slices.IndexFunc(run.Steps, isFailing)
+	i := slices.IndexFunc(run.Steps, isFailing)
 	switch {
-	case at < 0 && !isSigned:
+	case i < 0 && !isSigned:
 		return nil, errors.New("the workflow is running, and no step has failed")
-	case at < 0 || run.Steps[at].Reason != workflow.ReasonExecute || run.Steps[at].Group != "":
+	case i < 0 || run.Steps[i].Reason != workflow.ReasonExecute || run.Steps[i].Group != "":
 		return nil, nil
 	}
 	next, err := workflow.RestartAt(run, isFailing)
 	return &next, err
 }
 
-// Recorded returns status with a request noted as applied. The verdict from before is withdrawn, so that it is not taken for the result.
+// Recorded returns status with the request marked as applied. It clears the previous health, so that it is not mistaken
+// for the result.
 func Recorded(component *corev1alpha1.Component, status corev1alpha1.ComponentStatus, request corev1alpha1.ObservedRequest, now time.Time) corev1alpha1.ComponentStatus {
 	status.HubRequest = &corev1alpha1.AppliedRequest{ID: request.ID, Action: request.Action, User: request.User}
 	status.AwaitedActions, status.Health, status.IsHealthy, status.Exports = nil, nil, nil, nil
@@ -155,7 +157,7 @@ func Recorded(component *corev1alpha1.Component, status corev1alpha1.ComponentSt
 	return status
 }
 
-// Describe is the sentence for a request that was applied.
+// Describe returns the message for an applied request.
 func Describe(request corev1alpha1.ObservedRequest) string {
 	return fmt.Sprintf("Applied the request of %s on the hub to %s the workflow.", request.User, action.Word(request.Action))
 }

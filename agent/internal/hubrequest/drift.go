@@ -8,14 +8,16 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// PausedComponent returns the Component whose drift repair a question pauses, and until when. It is false for all other questions.
+// PausedComponent returns the Component whose drift repair a query pauses, and the expiry. It returns false for any
+// other query.
 //
-// Unlike the other actions, a pause is signed for no state: it changes none, and is in force as long as its Observation exists.
-func PausedComponent(asked corev1alpha1.ObservationSpec) (component types.NamespacedName, until time.Time, ok bool) {
-	if asked.Component == nil || asked.Request == nil || asked.Request.Action != corev1alpha1.ActionPauseDriftRepair {
+// Unlike other actions, a pause is not signed for a state: it changes none, and applies as long as its Observation
+// exists.
+func PausedComponent(query corev1alpha1.ObservationSpec) (component types.NamespacedName, until time.Time, ok bool) {
+	if query.Component == nil || query.Request == nil || query.Request.Action != corev1alpha1.ActionPauseDriftRepair {
 		return types.NamespacedName{}, time.Time{}, false
 	}
-	return types.NamespacedName{Namespace: asked.Component.Namespace, Name: asked.Component.Name}, time.Unix(asked.Request.Expires, 0), true
+	return types.NamespacedName{Namespace: query.Component.Namespace, Name: query.Component.Name}, time.Unix(query.Request.Expires, 0), true
 }
 
 // driftPause confirms a pause. The controller of Components reads the Observation from the same cache, so it is in force already.

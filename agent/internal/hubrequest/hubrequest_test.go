@@ -50,9 +50,9 @@ func failedRun() *workflow.Run {
 	return newRun(workflow.Upgrade, workflow.PhaseFailed, workflow.StepStatus{Phase: workflow.StepFailed})
 }
 
-func newQuestion(asked corev1alpha1.WorkflowAction, family ...*corev1alpha1.Component) Question {
+func newQuestion(requested corev1alpha1.WorkflowAction, family ...*corev1alpha1.Component) Question {
 	q := Question{Family: family, Revision: "r1", Now: start, Request: corev1alpha1.ObservedRequest{
-		ID: "request", Action: asked, User: "alice", Created: start.Unix(), Expires: start.Unix() + 600,
+		ID: "request", Action: requested, User: "alice", Created: start.Unix(), Expires: start.Unix() + 600,
 	}}
 	if isDeleting(family[0]) {
 		q.Revision = ""
@@ -101,7 +101,7 @@ func TestActions(t *testing.T) {
 		return newComponent(newRun(workflow.Create, workflow.PhaseSuspended, workflow.StepStatus{Type: workflow.TypeSuspend, Phase: workflow.StepSuspending, Timed: timed}), "")
 	}
 	held := newComponent(&workflow.Run{Kind: workflow.Delete, Phase: workflow.PhaseSuspended, Suspended: true, AwaitsConfirmation: true}, "")
-	undone := newComponent(newRun(workflow.Delete, workflow.PhaseFailed, workflow.StepStatus{Phase: workflow.StepFailed}), "")
+	failedDeletion := newComponent(newRun(workflow.Delete, workflow.PhaseFailed, workflow.StepStatus{Phase: workflow.StepFailed}), "")
 	betweenSteps := newComponent(newRun(workflow.Create, workflow.PhaseFailed, workflow.StepStatus{Phase: workflow.StepSucceeded}), "")
 	const retry, restart, terminate, resume = corev1alpha1.ActionRetry, corev1alpha1.ActionRestart, corev1alpha1.ActionTerminate, corev1alpha1.ActionResume
 	for name, tc := range map[string]struct {
@@ -115,13 +115,13 @@ func TestActions(t *testing.T) {
 	}{
 		"a retry keeps earlier steps":      {component: newComponent(failedRun(), ""), action: retry, phase: workflow.PhaseRunning, steps: 1},
 		"a retry between steps keeps all":  {component: betweenSteps, action: retry, phase: workflow.PhaseRunning, steps: 2},
-		"a retry of a deletion":            {component: undone, action: retry, phase: workflow.PhaseRunning, steps: 1},
+		"a retry of a deletion":            {component: failedDeletion, action: retry, phase: workflow.PhaseRunning, steps: 1},
 		"a retry of a Job":                 {component: succeeded(condition.ReasonJobFailed), action: retry, phase: workflow.PhaseSucceeded, steps: 2},
 		"a retry of a chart's Job":         {component: chart, action: retry, phase: workflow.PhaseRunning, steps: 1},
 		"a retry between two tries":        {component: running(workflow.StepStatus{LastError: "429", Reason: workflow.ReasonExecute}), action: retry, phase: workflow.PhaseRunning, steps: 1},
 		"a retry during a try":             {component: running(workflow.StepStatus{LastError: "429", Reason: workflow.ReasonWait}), action: retry, phase: workflow.PhaseRunning, steps: 2},
 		"a retry without a failure":        {component: running(workflow.StepStatus{}), action: retry, refusal: "no step has failed"},
-		"a retry of what succeeded":        {component: succeeded(""), action: retry, refusal: "no workflow or Job has failed"},
+		"a retry after success":            {component: succeeded(""), action: retry, refusal: "no workflow or Job has failed"},
 		"a retry passes no suspend step":   {component: suspended(false), action: retry, refusal: "WorkflowSuspended"},
 		"a retry confirms no deletion":     {component: held, action: retry, refusal: "ConfirmationRequired"},
 		"a retry decides no lost status":   {component: newComponent(nil, condition.ReasonStatusLost), action: retry, refusal: "use skip"},
@@ -133,7 +133,7 @@ func TestActions(t *testing.T) {
 		"a resume":                         {component: suspended(false), action: resume, phase: workflow.PhaseRunning, steps: 2},
 		"a confirmation":                   {component: held, action: resume, phase: workflow.PhaseRunning},
 		"a timed suspension does not wait": {component: suspended(true), action: terminate, onlyWaiting: true, refusal: "does not wait"},
-		"a terminated deletion":            {component: undone, action: terminate, onlyWaiting: true, phase: workflow.PhaseTerminated, steps: 2},
+		"a terminated deletion":            {component: failedDeletion, action: terminate, onlyWaiting: true, phase: workflow.PhaseTerminated, steps: 2},
 		"a blocked deletion":               {component: newComponent(failedRun(), condition.ReasonDeletionBlocked), action: terminate, phase: workflow.PhaseTerminated},
 		"a suspension":                     {component: running(workflow.StepStatus{}), action: corev1alpha1.ActionSuspend, phase: workflow.PhaseSuspended, steps: 2},
 	} {
@@ -150,14 +150,14 @@ func TestActions(t *testing.T) {
 				t.Errorf("got %+v, want %s with %d steps", run, tc.phase, tc.steps)
 			}
 			if Matches(component, q.Request) || IsDeletionTerminated(component) != (tc.phase == workflow.PhaseTerminated) {
-				t.Errorf("the request still matches, or the deletion is misjudged: %+v", component.Status)
+				t.Errorf("the request still matches, or IsDeletionTerminated is wrong: %+v", component.Status)
 			}
 		})
 	}
 }
 
-// All of these happen within the second of the request, so that no clock helps.
-func TestARequestIsNeverAppliedToAnotherState(t *testing.T) {
+// All of these happen in the same second as the request, so timestamps cannot tell them apart.
+func TestRequestAppliesOnlyToSignedState(t *testing.T) {
 	later := start.Add(time.Millisecond)
 	for name, change := range map[string]func(*testing.T, *corev1alpha1.Component, Question){
 		"a later failure": func(t *testing.T, c *corev1alpha1.Component, q Question) {
@@ -187,7 +187,7 @@ func TestARequestIsNeverAppliedToAnotherState(t *testing.T) {
 	}
 }
 
-func TestAWaitKeepsItsStateUntilTheRequestExpires(t *testing.T) {
+func TestRequestStaysDueUntilExpiry(t *testing.T) {
 	component := newComponent(nil, condition.ReasonStatusLost)
 	q := sign(t, newQuestion(corev1alpha1.ActionSkip, component))
 	write(component, nil, condition.ReasonStatusLost, start.Add(time.Minute))
@@ -198,7 +198,7 @@ func TestAWaitKeepsItsStateUntilTheRequestExpires(t *testing.T) {
 }
 
 // A cluster that was unreachable, or a restored hub, asks for the state late.
-func TestALateQuestionIsRefused(t *testing.T) {
+func TestLateQueryIsRefused(t *testing.T) {
 	component := newComponent(failedRun(), "")
 	first := newQuestion(corev1alpha1.ActionRetry, component)
 	apply(t, component, sign(t, first))
@@ -213,7 +213,7 @@ func TestALateQuestionIsRefused(t *testing.T) {
 	wantAnswer(t, first, corev1alpha1.RequestNotApplicable, "newer")
 }
 
-func TestTheResultIsWhatFollowsTheRequest(t *testing.T) {
+func TestAnswerTracksResult(t *testing.T) {
 	set := func(component *corev1alpha1.Component, typ string) {
 		meta.SetStatusCondition(&component.Status.Conditions, metav1.Condition{Type: typ, Status: metav1.ConditionTrue})
 	}

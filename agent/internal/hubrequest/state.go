@@ -1,7 +1,3 @@
-// Package hubrequest decides what a WorkflowRequest from the hub does to a Component, and what the hub is told about it.
-//
-// A request is a compare-and-swap. The agent first answers with a digest of the Component's state, and the hub then signs the request for
-// that digest. Applying it changes the state in the same write, so no copy of the request ever matches again.
 package hubrequest
 
 import (
@@ -35,13 +31,14 @@ func KeysOf(request *corev1alpha1.ObservedRequest) []string {
 	return keys
 }
 
-// State identifies where a Component's workflow stands. It stays the same while a workflow goes from step to step.
+// State returns a digest of a Component's workflow state. It does not change while a workflow advances from step to
+// step.
 func State(component *corev1alpha1.Component) string {
 	var since int64
 	if awaited := component.Status.AwaitedActions; len(awaited) > 0 {
-		since = awaited[0].Since.UnixMicro() // nothing else tells two losses of the status apart
+		since = awaited[0].Since.UnixMicro() // distinguishes two losses of the status
 	}
-	return Key(component) + "." + digest(component.UID, component.Generation, isDeleting(component), situation(component.Status), Reason(component), since)
+	return Key(component) + "." + digest(component.UID, component.Generation, isDeleting(component), statusDigest(component.Status), Reason(component), since)
 }
 
 // Matches reports whether a request is signed for the present state of a Component.
@@ -49,8 +46,8 @@ func Matches(component *corev1alpha1.Component, request corev1alpha1.ObservedReq
 	return slices.Contains(strings.Fields(request.State), State(component))
 }
 
-// situation differs between any two waits of one status.
-func situation(status corev1alpha1.ComponentStatus) string {
+// statusDigest returns a digest that differs between any two waits, unless the status was lost in between.
+func statusDigest(status corev1alpha1.ComponentStatus) string {
 	parts := []any{status.ObservedGeneration, status.WorkflowRequest, status.HubRequest}
 	if status.Lifecycle != nil {
 		parts = append(parts, status.Lifecycle.ID)
@@ -74,7 +71,7 @@ func digest(parts ...any) string {
 
 func isDeleting(component *corev1alpha1.Component) bool { return !component.DeletionTimestamp.IsZero() }
 
-// Reason is why a Component waits for an action, or "".
+// Reason returns why a Component waits for an action, or "".
 func Reason(component *corev1alpha1.Component) string {
 	if awaited := component.Status.AwaitedActions; len(awaited) > 0 && component.Status.ObservedGeneration == component.Generation {
 		return awaited[0].Reason
@@ -82,7 +79,7 @@ func Reason(component *corev1alpha1.Component) string {
 	return ""
 }
 
-// storedRun is nil if there is none, or it is invalid, in which case the next reconcile resets it.
+// storedRun returns nil if the run is missing or invalid. The next reconcile resets an invalid one.
 func storedRun(status corev1alpha1.ComponentStatus) *workflow.Run {
 	run := &workflow.Run{}
 	if status.WorkflowRun == nil || json.Unmarshal(status.WorkflowRun.Raw, run) != nil {
@@ -91,7 +88,8 @@ func storedRun(status corev1alpha1.ComponentStatus) *workflow.Run {
 	return run
 }
 
-// currentRun is the run that a request can act on, or nil: not that of an earlier change, or of one that a new generation will replace.
+// currentRun returns the run that a request can act on. It returns nil for a run of an earlier change, or one that a
+// new generation will replace.
 func currentRun(component *corev1alpha1.Component, status corev1alpha1.ComponentStatus) *workflow.Run {
 	run, change := storedRun(status), status.Lifecycle
 	switch {
@@ -110,14 +108,14 @@ func currentRun(component *corev1alpha1.Component, status corev1alpha1.Component
 // Awaited returns awaitedActions for the next status of a Component. found is a reason that the status does not show, or "".
 func Awaited(component *corev1alpha1.Component, next corev1alpha1.ComponentStatus, found string, now time.Time) []corev1alpha1.AwaitedAction {
 	reason := found
-	if ofRun := reasonOf(currentRun(component, next), isDeleting(component)); ofRun != "" && (found == "" || found == condition.ReasonJobFailed) {
-		reason = ofRun
+	if runReason := reasonOf(currentRun(component, next), isDeleting(component)); runReason != "" && (found == "" || found == condition.ReasonJobFailed) {
+		reason = runReason
 	}
 	if reason == "" || meta.IsStatusConditionTrue(next.Conditions, condition.Ready) {
 		return nil
 	}
 	awaited := corev1alpha1.AwaitedAction{Revision: component.Spec.Revision, Reason: reason, Since: metav1.NewMicroTime(now.Truncate(time.Microsecond))}
-	if before := component.Status.AwaitedActions; len(before) > 0 && before[0].Reason == reason && situation(component.Status) == situation(next) {
+	if before := component.Status.AwaitedActions; len(before) > 0 && before[0].Reason == reason && statusDigest(component.Status) == statusDigest(next) {
 		awaited.Since = before[0].Since
 	}
 	return []corev1alpha1.AwaitedAction{awaited}
