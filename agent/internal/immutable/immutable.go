@@ -1,4 +1,4 @@
-// Package immutable recognizes the API server's refusal to change a field of an existing object.
+// Package immutable recognizes API errors about immutable fields. Its only entry point is Fields.
 package immutable
 
 import (
@@ -10,24 +10,25 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// immutablePhrases are how Kubernetes' own kinds, and rules of custom ones, say that a field cannot be changed. There is no
-// cause of a type of its own for it.
+// immutablePhrases are used by built-in kinds and CRD validation rules to reject a change. The API has no cause type
+// for it.
 var immutablePhrases = []string{"immutable", "may not change", "may not be changed", "cannot change", "cannot be changed", "updates to "}
 
-// Fields returns the immutable fields that an error names, or nil. It leaves out the rest of the error, which repeats values, also of Secrets.
+// Fields returns the immutable fields that an error names, or nil. It omits the rest of the error, which can echo
+// Secret values.
 func Fields(err error) []string {
-	var refused apierrors.APIStatus
-	if !apierrors.IsInvalid(err) || !errors.As(err, &refused) || refused.Status().Details == nil {
+	var statusErr apierrors.APIStatus
+	if !apierrors.IsInvalid(err) || !errors.As(err, &statusErr) || statusErr.Status().Details == nil {
 		return nil
 	}
 	var fields []string
-	for _, cause := range refused.Status().Details.Causes {
-		names := slices.ContainsFunc(immutablePhrases, func(phrase string) bool { return strings.Contains(cause.Message, phrase) })
+	for _, cause := range statusErr.Status().Details.Causes {
+		isImmutable := slices.ContainsFunc(immutablePhrases, func(phrase string) bool { return strings.Contains(cause.Message, phrase) })
 		field := cause.Field
 		if cause.Type == metav1.CauseTypeForbidden {
-			field += " (" + cause.Message + ")" // which repeats no value, and says more where a whole spec is meant
+			field += " (" + cause.Message + ")" // this message has no values, and helps if the field is a whole spec
 		}
-		if names && !slices.Contains(fields, field) {
+		if isImmutable && !slices.Contains(fields, field) {
 			fields = append(fields, field)
 		}
 	}
