@@ -1,5 +1,3 @@
-// Package inuse finds the pods that still need a ConfigMap, Secret, ServiceAccount or PersistentVolumeClaim. Pruning such an object would
-// turn a stuck rollout into an outage, because the old pods could not be restarted or replaced.
 package inuse
 
 import (
@@ -32,7 +30,7 @@ var userKinds = []schema.GroupVersionKind{
 	batchv1.SchemeGroupVersion.WithKind("Job"), corev1.SchemeGroupVersion.WithKind("Pod"),
 }
 
-// Error says that an object is in use. It wraps a *custody.WaitError, so the deletion is deferred as for a successor.
+// Error means that an object is in use. It wraps a *custody.WaitError, so the deletion is deferred as for a successor.
 type Error struct {
 	// User has the kind, name and resource version of the first object that needs it.
 	User *unstructured.Unstructured
@@ -42,7 +40,8 @@ func (e *Error) Error() string { return "is still used by " + object.KeyOf(e.Use
 
 func (e *Error) Unwrap() error { return &custody.WaitError{Why: e.Error()} }
 
-// Finder answers for one round of deletions, and lists each namespace once. It is safe for concurrent use.
+// Finder finds the users of objects for one round of deletions, and lists each namespace once. It is safe for
+// concurrent use.
 type Finder struct {
 	readers []client.Reader
 	// current are the manifests of the new revision.
@@ -52,8 +51,8 @@ type Finder struct {
 	users map[string]map[reference]*unstructured.Unstructured
 }
 
-// NewFinder returns a Finder that uses the first of the readers that is permitted. What none may read does not delay a deletion. current
-// are the manifests of the new revision.
+// NewFinder returns a Finder that uses the first reader with permission. Kinds that no reader may list do not delay a
+// deletion. current holds the manifests of the new revision.
 func NewFinder(current []*unstructured.Unstructured, readers ...client.Reader) *Finder {
 	return &Finder{readers: readers, current: current, users: map[string]map[reference]*unstructured.Unstructured{}}
 }
@@ -72,7 +71,7 @@ func (f *Finder) Check(ctx context.Context, key object.Key) error {
 		users := map[reference]*unstructured.Unstructured{}
 		for _, kind := range userKinds {
 			if err := f.collect(ctx, kind, key.Namespace, users); err != nil {
-				// Not wrapped: NotFound would pass for an object that is gone.
+				// Not wrapped, or NotFound would be mistaken for a deleted object.
 				return fmt.Errorf("looking for a %s that uses it: %v", kind.Kind, err)
 			}
 		}
