@@ -15,7 +15,7 @@ import (
 // maxStatusBytes bounds the recorded status of one Job.
 const maxStatusBytes = 2 << 10
 
-// Run is what is recorded of one version of a Job. The zero value says that it has not been created.
+// Run is the record of one version of a Job. The zero value means that the Job has not been created.
 type Run corev1alpha1.JobRun
 
 // IsDue reports whether the Job must be created if it does not exist.
@@ -36,21 +36,22 @@ func (r Run) Job(manifest *unstructured.Unstructured) *unstructured.Unstructured
 	return job
 }
 
-// observed returns the run of a live Job.
-func observed(live *unstructured.Unstructured, owner object.Owner) Run {
+// runOf returns the run of a live Job.
+func runOf(live *unstructured.Unstructured, owner object.Owner) Run {
 	run := Run{Namespace: live.GetNamespace(), Name: live.GetName(), UID: live.GetUID()}
 	switch result := ResultOf(live); {
 	case result != "":
 		status, _, _ := unstructured.NestedMap(live.Object, "status")
-		return run.ended(result, status)
+		return run.withResult(result, status)
 	case live.GetDeletionTimestamp() != nil:
 		return run.failed("Deleted", "The Job was deleted before it finished", owner)
 	}
 	return run
 }
 
-// ended drops the lists of indexes, and then the messages, from a status that is too large.
-func (r Run) ended(result corev1alpha1.JobResult, status map[string]any) Run {
+// withResult returns the run with its result and status. An oversized status loses its index lists first, and then its
+// messages.
+func (r Run) withResult(result corev1alpha1.JobResult, status map[string]any) Run {
 	encoded, _ := json.Marshal(status) // it was decoded from JSON
 	if len(encoded) > maxStatusBytes {
 		delete(status, "completedIndexes")
@@ -69,22 +70,23 @@ func (r Run) ended(result corev1alpha1.JobResult, status map[string]any) Run {
 func (r Run) failed(reason, message string, owner object.Owner) Run {
 	message = fmt.Sprintf("%s; to run it again, change its spec, or run wheel rollout retry on the hub, or wheel workflow restart component %s -n %s on the cluster",
 		message, owner.Name, owner.Namespace)
-	return r.ended(corev1alpha1.JobFailed, statusWith(corev1alpha1.JobFailed, reason, message))
+	return r.withResult(corev1alpha1.JobFailed, statusWith(corev1alpha1.JobFailed, reason, message))
 }
 
-// lost is for a Job whose end nobody saw. It may have done its work, so it does not run again, and it may have failed.
+// lost marks a Job whose result was never observed as failed. It does not run again, because it may have done its work.
 func (r Run) lost(owner object.Owner) Run {
 	return r.failed("ResultUnknown", "The Job is gone, and its result is unknown", owner)
 }
 
-// assumed is for a Job that was gone before results were recorded, or whose Component was healthy when the record was lost.
+// assumed marks a Job as complete. It is for a Job that was gone before results were recorded, or whose Component was
+// healthy when the record was lost.
 func (r Run) assumed(manifest *unstructured.Unstructured) Run {
 	status := statusWith(corev1alpha1.JobComplete, "CleanedUp", "The Job was cleaned up before its result was recorded")
 	status["succeeded"] = int64(1)
 	if completions, found, _ := unstructured.NestedInt64(manifest.Object, "spec", "completions"); found {
 		status["succeeded"] = completions
 	}
-	return r.ended(corev1alpha1.JobComplete, status)
+	return r.withResult(corev1alpha1.JobComplete, status)
 }
 
 func statusWith(result corev1alpha1.JobResult, reason, message string) map[string]any {

@@ -56,16 +56,16 @@ func holderOf(job client.Object) []string {
 	return nil
 }
 
-// Source wakes a Component when a Job that it holds changes, even if the Component no longer exists.
+// Source enqueues a Component when a Job that it holds changes, even if the Component no longer exists.
 func (r *Recorder) Source() source.Source {
-	wake := handler.EnqueueRequestsFromMapFunc(func(_ context.Context, job client.Object) (requests []reconcile.Request) {
+	enqueue := handler.EnqueueRequestsFromMapFunc(func(_ context.Context, job client.Object) (requests []reconcile.Request) {
 		for _, holder := range holderOf(job) {
 			namespace, name, _ := strings.Cut(holder, "/")
 			requests = append(requests, reconcile.Request{NamespacedName: types.NamespacedName{Namespace: namespace, Name: name}})
 		}
 		return requests
 	})
-	return source.Kind[client.Object](r.mgr.GetCache(), metadataOnly(), wake)
+	return source.Kind[client.Object](r.mgr.GetCache(), metadataOnly(), enqueue)
 }
 
 // Collect records the results of the Jobs that a Component holds, and releases those that have ended. It releases all of them if the
@@ -122,15 +122,15 @@ func (r *Recorder) Read(ctx context.Context, name client.ObjectKey) (*unstructur
 // Job, call it after the Job was found missing: its result is recorded before it can disappear.
 func (r *Recorder) Lookup(ctx context.Context, owner object.Owner, key object.Key, version string) (run Run, isKnown bool, err error) {
 	jobs, err := r.trackers.Jobs(ctx, owner)
-	at := indexOf(jobs, key)
-	if at < 0 {
+	i := indexOf(jobs, key)
+	if i < 0 {
 		return Run{}, false, err
 	}
 	// After the hash key was lost, versions cannot be compared, and not running a Job is the safer choice.
-	if recorded, wanted := jobs[at].Version, r.hasher.Rehash(version); version != AnyVersion && recorded != wanted && keyedhash.SameKey(recorded, wanted) {
+	if recorded, wanted := jobs[i].Version, r.hasher.Rehash(version); version != AnyVersion && recorded != wanted && keyedhash.SameKey(recorded, wanted) {
 		return Run{}, true, nil
 	}
-	return Run(jobs[at]), true, nil
+	return Run(jobs[i]), true, nil
 }
 
 // Find is Lookup for a Job that is missing. It also accepts a result that another Component of the namespace has seen: one that shares the

@@ -40,7 +40,7 @@ func (r *Runs) Want(ctx context.Context, key object.Key) (isKnown bool, err erro
 	return isKnown, err
 }
 
-// Expect gives a Job that has no record an empty one, which says that it is still to be created.
+// Expect adds an empty record for a Job, which marks it as not yet created.
 func (r *Runs) Expect(ctx context.Context, key object.Key, version string) error {
 	return r.put(ctx, Run{Namespace: key.Namespace, Name: key.Name}, version)
 }
@@ -71,14 +71,14 @@ func (r *Runs) Observe(ctx context.Context, live *unstructured.Unstructured, ver
 	return run, err
 }
 
-// Note is Observe for a Job that another Component holds.
+// Note is like Observe, but leaves the finalizer alone, as for a Job that another Component holds.
 func (r *Runs) Note(ctx context.Context, live *unstructured.Unstructured, version string) (Run, error) {
 	run, _, err := r.Lookup(ctx, r.owner, object.KeyOf(live), AnyVersion)
 	if err != nil {
 		return Run{}, err
 	}
 	if run.UID != live.GetUID() || run.Result == "" {
-		run = observed(live, r.owner)
+		run = runOf(live, r.owner)
 	}
 	return run, r.put(ctx, run, version)
 }
@@ -88,7 +88,7 @@ func (r *Runs) Recall(ctx context.Context, key object.Key, version string) (run 
 	if run, isKnown, err = r.Find(ctx, r.owner, key, version); err != nil || run.IsDue() {
 		return run, isKnown, err
 	}
-	if run.Result == "" { // somebody else removed the finalizer
+	if run.Result == "" { // another client removed the finalizer
 		run = run.lost(r.owner)
 	}
 	return run, true, r.put(ctx, run, version)
@@ -114,7 +114,7 @@ func (r *Runs) Prune(ctx context.Context, keep func(object.Key) bool) error {
 	})
 }
 
-// IsSoleResult reports whether no other Component of the namespace has a result of a Job. In doubt, it is true.
+// IsSoleResult reports whether no other Component of the namespace has a result of a Job. It returns true on error.
 func (r *Runs) IsSoleResult(ctx context.Context, key object.Key) bool {
 	jobs, _ := r.trackers.JobsIn(ctx, r.owner.Namespace)
 	return len(slices.DeleteFunc(jobs, func(run corev1alpha1.JobRun) bool { return KeyOf(run) != key || run.Result == "" })) <= 1
@@ -127,8 +127,8 @@ func (r *Runs) put(ctx context.Context, run Run, version string) error {
 	}
 	return r.update(ctx, func(jobs []corev1alpha1.JobRun) []corev1alpha1.JobRun {
 		record := corev1alpha1.JobRun(run)
-		if at := indexOf(jobs, KeyOf(record)); at >= 0 {
-			jobs[at] = record
+		if i := indexOf(jobs, KeyOf(record)); i >= 0 {
+			jobs[i] = record
 			return jobs
 		}
 		return append(jobs, record)
