@@ -16,21 +16,21 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
-// message is what a fleet in the background tells the one who started it, a JSON line each.
+// message is one JSON line from a background fleet to its parent process.
 type message struct {
 	// Begin and End name a step.
 	Begin string `json:"begin,omitempty"`
 	End   string `json:"end,omitempty"`
-	// Failed: the step that ended did so with an error.
+	// Failed is set if the ended step failed.
 	Failed bool `json:"failed,omitempty"`
-	// Ready: the fleet is up.
+	// Ready is set once the fleet is up.
 	Ready bool `json:"ready,omitempty"`
-	// Error is why it will not be.
+	// Error is set if startup failed.
 	Error string `json:"error,omitempty"`
 }
 
-// Background starts a fleet in a process of its own, shows its steps, and returns when it is up. When ctx ends before, the
-// process is ended and waited for. args make this same program run the fleet and report: see Report.
+// Background starts a fleet in a child process, shows its steps, and returns once it is up. If ctx is canceled first,
+// it terminates the child and waits for it. args must make this executable run the fleet and call Report.
 func Background(ctx context.Context, folder Folder, steps *terminal.Steps, args ...string) error {
 	self, err := os.Executable()
 	if err != nil {
@@ -56,7 +56,7 @@ func Background(ctx context.Context, folder Folder, steps *terminal.Steps, args 
 	defer alive.Close()
 	command := exec.Command(self, args...)
 	command.ExtraFiles = []*os.File{writer, starter}
-	command.SysProcAttr = posix.NewSession() // the terminal's Ctrl-C is for us alone
+	command.SysProcAttr = posix.NewSession() // detach from the terminal's Ctrl-C
 	err = command.Start()
 	if err := errors.Join(err, writer.Close(), starter.Close()); err != nil {
 		return fmt.Errorf("starting the fleet's process: %w", err)
@@ -64,7 +64,7 @@ func Background(ctx context.Context, folder Folder, steps *terminal.Steps, args 
 	stop := context.AfterFunc(ctx, func() { _ = command.Process.Signal(syscall.SIGTERM) }) // it may have ended
 	defer stop()
 	if err := show(reports, steps); err != nil {
-		return errors.Join(ctx.Err(), err, ended(command.Wait()))
+		return errors.Join(ctx.Err(), err, ignoreExitError(command.Wait()))
 	}
 	return command.Process.Release()
 }
@@ -96,8 +96,8 @@ func show(reports io.Reader, steps *terminal.Steps) error {
 	return errors.Join(errors.New("the fleet's process ended before the fleet was up"), lines.Err())
 }
 
-// ended drops the mere fact that the process failed: it has said why.
-func ended(err error) error {
+// ignoreExitError drops a nonzero exit status, since the child has already reported the cause.
+func ignoreExitError(err error) error {
 	var exit *exec.ExitError
 	if errors.As(err, &exit) {
 		return nil
@@ -111,8 +111,8 @@ type Reporter struct {
 	ready atomic.Bool
 }
 
-// Report takes over file descriptors 3 and 4, where Background put the pipes. The context that it returns ends with ctx, and
-// when the one who started this process is gone before Ready.
+// Report takes over the pipes that Background passed as file descriptors 3 and 4. The returned context is also canceled
+// if the parent exits before Ready.
 func Report(ctx context.Context) (*Reporter, context.Context, error) {
 	out, starter := os.NewFile(3, "reports"), os.NewFile(4, "starter")
 	for _, pipe := range []*os.File{out, starter} {
@@ -122,7 +122,7 @@ func Report(ctx context.Context) (*Reporter, context.Context, error) {
 	}
 	r := &Reporter{out: out}
 	ctx, cancel := context.WithCancelCause(ctx)
-	go func() { // ends with the starter, which ends soon after Ready
+	go func() { // returns when the parent exits, soon after Ready
 		_, _ = starter.Read(make([]byte, 1)) // nothing is ever written: it returns when the other end closes
 		if !r.ready.Load() {
 			cancel(errors.New("the process that started this fleet has exited"))
@@ -131,24 +131,24 @@ func Report(ctx context.Context) (*Reporter, context.Context, error) {
 	return r, ctx, nil
 }
 
-// Progress reports steps. It fits fleet.Options.
+// Progress reports a step. Its signature matches fleet.Options.
 func (r *Reporter) Progress(step string) (done func(error)) {
-	r.say(message{Begin: step})
-	return func(err error) { r.say(message{End: step, Failed: err != nil}) }
+	r.send(message{Begin: step})
+	return func(err error) { r.send(message{End: step, Failed: err != nil}) }
 }
 
-// Ready says that the fleet is up. Nothing more is reported after it.
+// Ready reports that the fleet is up, and closes the pipe.
 func (r *Reporter) Ready() error {
 	r.ready.Store(true)
-	r.say(message{Ready: true})
+	r.send(message{Ready: true})
 	return r.out.Close()
 }
 
-// Failed says why the fleet is not coming up.
-func (r *Reporter) Failed(err error) { r.say(message{Error: err.Error()}) }
+// Failed reports a startup error.
+func (r *Reporter) Failed(err error) { r.send(message{Error: err.Error()}) }
 
-// say writes one line. Nobody listens any more when it fails, and the signal that ends this process is on its way.
-func (r *Reporter) say(m message) {
+// send writes one line. A write error is ignored, because the parent is then gone and this process is about to stop.
+func (r *Reporter) send(m message) {
 	line, err := json.Marshal(m)
 	if err != nil {
 		return

@@ -1,4 +1,3 @@
-// Package local keeps one embedded fleet in a folder: who runs it, and how to reach and to end it.
 package local
 
 import (
@@ -13,11 +12,11 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
-// Folder is the folder of a fleet. A lock on a file in it is held for as long as the fleet runs, by the process that runs
-// it; the kernel lets go of it however that process ends.
+// Folder is the state directory of a fleet. The fleet's process holds a file lock in it, which the kernel releases
+// however the process exits.
 type Folder struct{ path string }
 
-// State is what a running fleet says of itself.
+// State describes a running fleet.
 type State struct {
 	// Pid of the process that runs the fleet.
 	Pid int `json:"pid"`
@@ -28,16 +27,16 @@ type State struct {
 	Spokes []string `json:"spokes"`
 }
 
-// At is the fleet folder of that path.
+// At returns the Folder at path.
 func At(path string) Folder { return Folder{path} }
 
-// Path of the folder.
+// Path returns the folder's path.
 func (f Folder) Path() string { return f.path }
 
-// Log is where the parts of a fleet that are no programs of their own log.
+// Log returns the log file of the fleet's in-process components.
 func (f Folder) Log() string { return filepath.Join(f.path, "fleet.log") }
 
-// RunningError says that the folder's fleet is running.
+// RunningError indicates that a fleet is already running in the folder.
 type RunningError struct {
 	Folder string
 	State  State
@@ -47,11 +46,11 @@ func (e *RunningError) Error() string {
 	return fmt.Sprintf("a fleet is already running in %s (pid %d): use it, or stop it with '%s down --dir %s'", e.Folder, e.State.Pid, terminal.Program, e.Folder)
 }
 
-// mark is what the lock says, so that a folder is known as a fleet's.
-const mark = "wheel clears and deletes this folder with its fleet.\n"
+// marker is the content of the lock file, and identifies a fleet's folder.
+const marker = "wheel clears and deletes this folder with its fleet.\n"
 
-// Claim takes the folder for a new fleet and clears what a former one left. It returns *RunningError when a fleet runs, and
-// refuses a folder with anything else in it. The claim ends with release, or with this process.
+// Claim locks the folder for a new fleet and deletes the files of an earlier one. It returns a *RunningError if a fleet
+// is running, and rejects a folder with unrelated files. The lock is held until release is called or the process exits.
 func (f Folder) Claim() (release func() error, err error) {
 	if err := os.MkdirAll(f.path, 0o700); err != nil {
 		return nil, err
@@ -67,7 +66,7 @@ func (f Folder) Claim() (release func() error, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := lock.WriteAt([]byte(mark), 0); err != nil {
+	if _, err := lock.WriteAt([]byte(marker), 0); err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}
 	if err := f.clear(); err != nil {
@@ -76,13 +75,13 @@ func (f Folder) Claim() (release func() error, err error) {
 	return lock.Close, nil
 }
 
-// check refuses a folder with files that are not a fleet's. Earlier versions left no mark, but the state.
+// check rejects a folder with unrelated files. Earlier versions wrote a state file but no marker.
 func (f Folder) check() error {
-	said, err := os.ReadFile(f.lockFile())
+	lockContent, err := os.ReadFile(f.lockFile())
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	if state, err := f.State(); string(said) == mark || err == nil && state.Pid != 0 {
+	if state, err := f.State(); string(lockContent) == marker || err == nil && state.Pid != 0 {
 		return nil
 	}
 	entries, err := os.ReadDir(f.path)
@@ -90,14 +89,14 @@ func (f Folder) check() error {
 		return err
 	}
 	for _, entry := range entries {
-		if entry.Name() != filepath.Base(f.lockFile()) || len(said) > 0 {
+		if entry.Name() != filepath.Base(f.lockFile()) || len(lockContent) > 0 {
 			return fmt.Errorf("%s has files that are not a fleet's, such as %s: choose a new or empty folder with --dir, since the fleet clears it", f.path, entry.Name())
 		}
 	}
 	return nil
 }
 
-// AwaitEnd returns when no process holds the folder any more.
+// AwaitEnd blocks until no process holds the lock.
 func (f Folder) AwaitEnd() error {
 	lock, err := f.lock(posix.Lock)
 	if err != nil {
@@ -118,20 +117,20 @@ func (f Folder) Running() bool {
 	return lock.Close() != nil
 }
 
-// Write publishes what the fleet says of itself.
+// Write stores state atomically.
 func (f Folder) Write(state State) error {
 	content, err := json.MarshalIndent(state, "", "  ")
 	if err != nil {
 		return err
 	}
-	draft := f.stateFile() + ".new"
-	if err := os.WriteFile(draft, content, 0o600); err != nil {
+	temp := f.stateFile() + ".new"
+	if err := os.WriteFile(temp, content, 0o600); err != nil {
 		return err
 	}
-	return os.Rename(draft, f.stateFile())
+	return os.Rename(temp, f.stateFile())
 }
 
-// State reads what the fleet said of itself.
+// State reads the stored state.
 func (f Folder) State() (State, error) {
 	var state State
 	content, err := os.ReadFile(f.stateFile())
@@ -144,7 +143,7 @@ func (f Folder) State() (State, error) {
 	return state, nil
 }
 
-// Remove deletes the folder of a fleet that has ended. It refuses any other.
+// Remove deletes the folder of a stopped fleet. It rejects a folder with unrelated files.
 func (f Folder) Remove() error {
 	if err := f.check(); err != nil {
 		return err

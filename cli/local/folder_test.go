@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestOneFleetAFolder(t *testing.T) {
+func TestClaimIsExclusive(t *testing.T) {
 	folder := At(filepath.Join(t.TempDir(), "fleet"))
 	if folder.Running() {
 		t.Fatal("a fleet runs in a folder that does not exist")
@@ -21,7 +21,7 @@ func TestOneFleetAFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !folder.Running() {
-		t.Error("the fleet is not seen to run")
+		t.Error("Running is false for a claimed folder")
 	}
 	var running *RunningError
 	if _, err := folder.Claim(); !errors.As(err, &running) || running.State.Pid != 42 {
@@ -33,34 +33,34 @@ func TestOneFleetAFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := <-ended; err != nil || folder.Running() {
-		t.Errorf("after its end: %v, running %v", err, folder.Running())
+		t.Errorf("after release: %v, running %v", err, folder.Running())
 	}
 }
 
-func TestClaimClearsWhatAFormerFleetLeft(t *testing.T) {
-	for name, leave := range map[string]func(Folder) error{
-		"one that was claimed": func(folder Folder) error {
+func TestClaimClearsOldData(t *testing.T) {
+	for name, setUp := range map[string]func(Folder) error{
+		"with marker": func(folder Folder) error {
 			release, err := folder.Claim()
 			if err != nil {
 				return err
 			}
 			return release()
 		},
-		"one of an earlier version": func(folder Folder) error { return folder.Write(State{Pid: 42}) },
+		"legacy state file": func(folder Folder) error { return folder.Write(State{Pid: 42}) },
 	} {
 		folder := At(t.TempDir())
-		if err := leave(folder); err != nil {
+		if err := setUp(folder); err != nil {
 			t.Fatal(err)
 		}
-		left := filepath.Join(folder.Path(), "hub", "etcd")
-		if err := os.MkdirAll(left, 0o700); err != nil {
+		oldData := filepath.Join(folder.Path(), "hub", "etcd")
+		if err := os.MkdirAll(oldData, 0o700); err != nil {
 			t.Fatal(err)
 		}
 		release, err := folder.Claim()
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		if _, err := os.Stat(left); !os.IsNotExist(err) {
+		if _, err := os.Stat(oldData); !os.IsNotExist(err) {
 			t.Errorf("%s: old data is still there: %v", name, err)
 		}
 		if err := errors.Join(release(), folder.Remove()); err != nil {
@@ -69,7 +69,7 @@ func TestClaimClearsWhatAFormerFleetLeft(t *testing.T) {
 	}
 }
 
-func TestAFolderOfNoFleetIsLeftAsItIs(t *testing.T) {
+func TestUnrelatedFolderIsUntouched(t *testing.T) {
 	for _, name := range []string{"notes.txt", "lock", "fleet.json"} {
 		folder := At(t.TempDir())
 		file := filepath.Join(folder.Path(), name)

@@ -17,9 +17,9 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/installation"
 )
 
-// Run claims the folder, starts an embedded fleet in it and hands it to use. The fleet ends when use returns, and with ctx;
-// then nothing of it is left but its logs. A fleet that ends by itself ends the context that use gets. Should the control
-// plane have to be built first, progress is told.
+// Run claims the folder, starts an embedded fleet and calls use. The fleet stops when use returns or ctx is done, and
+// leaves only its logs. If the fleet stops first, use's context is canceled. progress receives the output of a control
+// plane build, if one is needed.
 func Run(ctx context.Context, folder Folder, options fleet.Options, progress io.Writer, use func(context.Context, *fleet.Embedded) error) (err error) {
 	release, err := folder.Claim()
 	if err != nil {
@@ -30,11 +30,11 @@ func Run(ctx context.Context, folder Folder, options fleet.Options, progress io.
 	if err != nil {
 		return err
 	}
-	binaries, err := besides()
+	binaries, err := binaryDir()
 	if err != nil {
 		return err
 	}
-	// What the parts of the fleet in this process log is for who looks into a problem.
+	// Send the logs of in-process components to a file.
 	log, err := os.Create(folder.Log())
 	if err != nil {
 		return err
@@ -42,7 +42,7 @@ func Run(ctx context.Context, folder Folder, options fleet.Options, progress io.
 	defer func() { klog.LogToStderr(true); err = errors.Join(err, log.Close()) }()
 	klog.LogToStderr(false)
 	klog.SetOutput(log)
-	// Errors would go to the terminal as well.
+	// klog would otherwise also write errors to the terminal.
 	flags := flag.NewFlagSet("klog", flag.ContinueOnError)
 	klog.InitFlags(flags)
 	if err := flags.Set("stderrthreshold", "FATAL"); err != nil {
@@ -63,7 +63,7 @@ func Run(ctx context.Context, folder Folder, options fleet.Options, progress io.
 	return running.Err()
 }
 
-// whileUp calls use with a context that ends with the fleet.
+// whileUp calls use with a context that is canceled when the fleet stops.
 func whileUp(ctx context.Context, running *fleet.Embedded, use func(context.Context, *fleet.Embedded) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	var watcher sync.WaitGroup
@@ -79,8 +79,8 @@ func whileUp(ctx context.Context, running *fleet.Embedded, use func(context.Cont
 	return use(ctx, running)
 }
 
-// besides is the folder of hub and agent: in the installation, or else next to this program.
-func besides() (string, error) {
+// binaryDir returns the directory of the hub and agent binaries: in the installation, or else next to this executable.
+func binaryDir() (string, error) {
 	if prefix, ok := installation.Find(); ok {
 		return prefix.Programs(), nil
 	}
