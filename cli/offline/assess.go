@@ -12,26 +12,27 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// assess applies what the agent checks besides the definition's own expressions. An output that is not in the context has no status.
+// assess applies the agent's generic health checks. An output that is not in the context has no status.
 //
-// The input of a definition with isHealthy usually has only the fields that it reads, and would fail the agent's rollout checks. So
-// those apply only to objects with a generation, which come from a cluster, and to objects that a user's rule covers.
-func (r *Result) assess(ctx context.Context, seen cue.Context) (health.Verdict, error) {
+// Test input for a definition with isHealthy usually has only the fields that it reads, and would fail the rollout
+// checks. So these apply only to objects with a generation, which come from a cluster, and to objects that a user's
+// rule covers.
+func (r *Result) assess(ctx context.Context, liveContext cue.Context) (health.Verdict, error) {
 	var objects []health.Object
 	for _, output := range r.Objects {
 		live := output.Object
-		if fields, found := seen.Outputs[output.Name]; found {
+		if fields, found := liveContext.Outputs[output.Name]; found {
 			var err error
 			if live, err = asDecodedByClient(fields); err != nil {
 				return health.Verdict{}, fmt.Errorf("reading the live object of output %q: %w", output.Name, err)
 			}
 		}
-		judgedElsewhere := r.HasHealth || cue.IsComponent(live)
-		if !judgedElsewhere || live.GetGeneration() != 0 || r.rules.Assess(live).ByUserRule {
+		hasOwnCheck := r.HasHealth || cue.IsComponent(live)
+		if !hasOwnCheck || live.GetGeneration() != 0 || r.rules.Assess(live).ByUserRule {
 			objects = append(objects, health.Object{Output: output, Live: live, Rules: r.rules})
 		}
 	}
-	return health.Judge(ctx, consentingDefinition{hasHealth: r.HasHealth}, seen, objects)
+	return health.Judge(ctx, alwaysHealthy{hasHealth: r.HasHealth}, liveContext, objects)
 }
 
 // asDecodedByClient returns an object whose integers are int64, not json.Number.
@@ -44,13 +45,14 @@ func asDecodedByClient(fields map[string]any) (*unstructured.Unstructured, error
 	return live, utiljson.Unmarshal(encoded, &live.Object)
 }
 
-// consentingDefinition finds everything healthy. Status evaluates the real one, whose context may hold values instead of objects.
-type consentingDefinition struct{ hasHealth bool }
+// alwaysHealthy stands in for the definition. Status evaluates the real one, whose context may hold values instead of
+// objects.
+type alwaysHealthy struct{ hasHealth bool }
 
-func (d consentingDefinition) HasHealth() bool { return d.hasHealth }
+func (d alwaysHealthy) HasHealth() bool { return d.hasHealth }
 
-func (consentingDefinition) ReadsOutputs() bool { return false }
+func (alwaysHealthy) ReadsOutputs() bool { return false }
 
-func (consentingDefinition) Judge(context.Context, cue.Context) (cue.Judgement, error) {
+func (alwaysHealthy) Judge(context.Context, cue.Context) (cue.Judgement, error) {
 	return cue.Judgement{Healthy: true}, nil
 }

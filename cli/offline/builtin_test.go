@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestBuiltInTypesHaveSchemasWithoutAFolder(t *testing.T) {
+func TestBuiltInSchemas(t *testing.T) {
 	for name, required := range map[string][]string{
 		"helm": {"chart"}, "kubernetes-objects": {"objects"}, "webservice": {"image"}, "worker": {"image"}, "cron-task": {"image", "schedule"},
 		"scaler": {"replicas"}, "autoscaler": {"maxReplicas"}, "ingress": {"host"}, "labels": nil, "patch": nil,

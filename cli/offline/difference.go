@@ -6,25 +6,24 @@ import (
 	"github.com/pmezard/go-difflib/difflib"
 )
 
-// around is how many lines that are the same are shown about those that differ.
-const around = 3
+// contextLines is the number of unchanged lines shown around a change.
+const contextLines = 3
 
-// Difference is how two texts differ, line by line: "-" before what only the first has, "+" before what only the second has
-// and " " before what is the same, of which little is shown.
+// Difference returns a line diff with "-" and "+" prefixes. Long unchanged runs are folded.
 func Difference(first, second []string) []string {
-	var shown []string
+	var diff []string
 	add := func(mark string, lines []string) {
 		for _, line := range lines {
-			shown = append(shown, mark+line)
+			diff = append(diff, mark+line)
 		}
 	}
-	next := 0 // of the lines of the first
+	next := 0 // index into first
 	skip := func(to int) {
 		if to > next {
-			shown = append(shown, fmt.Sprintf("  … %d unchanged", to-next))
+			diff = append(diff, fmt.Sprintf("  … %d unchanged", to-next))
 		}
 	}
-	for _, group := range difflib.NewMatcherWithJunk(first, second, false, nil).GetGroupedOpCodes(around) {
+	for _, group := range difflib.NewMatcherWithJunk(first, second, false, nil).GetGroupedOpCodes(contextLines) {
 		skip(group[0].I1)
 		for _, part := range group {
 			if part.Tag == 'e' { // equal
@@ -37,5 +36,5 @@ func Difference(first, second []string) []string {
 		}
 	}
 	skip(len(first))
-	return shown
+	return diff
 }

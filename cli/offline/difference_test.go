@@ -8,16 +8,16 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestDifferenceShowsLittleOfWhatIsTheSame(t *testing.T) {
+func TestDifference(t *testing.T) {
 	same := strings.Split("1 2 3 4 5 6 7 8 9", " ")
 	for name, tc := range map[string]struct{ first, second, want []string }{
 		"nothing":            {same, same, []string{"  … 9 unchanged"}},
 		"in the middle":      {same, strings.Split("1 2 3 4 x 6 7 8 9", " "), []string{"  … 1 unchanged", "  2", "  3", "  4", "- 5", "+ x", "  6", "  7", "  8", "  … 1 unchanged"}},
 		"at the head":        {same[:2], []string{"0", "1", "2"}, []string{"+ 0", "  1", "  2"}},
 		"at the tail":        {same[:2], same[:3], []string{"  1", "  2", "+ 3"}},
-		"one that is twice":  {[]string{"a"}, []string{"a", "a"}, []string{"  a", "+ a"}},
+		"duplicated line":    {[]string{"a"}, []string{"a", "a"}, []string{"  a", "+ a"}},
 		"between two alike":  {[]string{"a", "b", "a"}, []string{"a", "a"}, []string{"  a", "- b", "  a"}},
-		"one that is empty":  {nil, []string{"a"}, []string{"+ a"}},
+		"empty first text":   {nil, []string{"a"}, []string{"+ a"}},
 		"nothing in common":  {[]string{"a", "b"}, []string{"c"}, []string{"- a", "- b", "+ c"}},
 		"parts that changed": {[]string{"a", "b", "c"}, []string{"x", "b", "y"}, []string{"- a", "+ x", "  b", "- c", "+ y"}},
 	} {
@@ -27,7 +27,7 @@ func TestDifferenceShowsLittleOfWhatIsTheSame(t *testing.T) {
 	}
 }
 
-// Long texts that have only their first and last lines in common show whole.
+// Long texts that share only their first and last lines are shown in full.
 func TestDifferenceOfLongTexts(t *testing.T) {
 	var first, second []string
 	for i := range 3000 {

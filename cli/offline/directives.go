@@ -8,15 +8,14 @@ import (
 	"wheelwright.dev/wheelwright/shared/render"
 )
 
-// Keys of the context file that stand in for what a spoke or the hub would look up. Definitions do not see them.
+// Keys of the context file that replace lookups on a spoke or the hub. Definitions do not see them.
 const (
 	parametersKey   = "applicationParameters"
 	sourcesKey      = "sources"
 	dependenciesKey = "dependencies"
 )
 
-// resolveDirectives puts values from the context file in the place of from* directives, in the component's properties and
-// in those of its traits.
+// resolveDirectives resolves the from* directives of the component and its traits with values from the context file.
 func resolveDirectives(work *evaluate.Work) error {
 	values := contextLookup(work.Context.Values)
 	resolved, err := directive.Resolve(work.Properties, values)
@@ -35,8 +34,8 @@ func resolveDirectives(work *evaluate.Work) error {
 	return nil
 }
 
-// contextLookup finds what directives name in the context file: applicationParameters by name; sources by name, with
-// secret/ before it for a Secret; and dependencies, whose values are what the component exports.
+// contextLookup resolves directives from the context file. applicationParameters and sources are keyed by name, with
+// the prefix secret/ for a Secret. dependencies maps components to their exports.
 type contextLookup map[string]any
 
 // Parameter finds a parameter of the Application.

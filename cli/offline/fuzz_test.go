@@ -8,7 +8,6 @@ import (
 	"wheelwright.dev/wheelwright/test/fuzzing"
 )
 
-// Any bytes as the file of a Component.
 func FuzzComponentFile(f *testing.F) {
 	for _, file := range []string{"site.yaml", "batch.yaml"} {
 		f.Add(readSeed(f, filepath.Join(examples, file)))
@@ -22,11 +21,11 @@ func FuzzComponentFile(f *testing.F) {
 	}
 	file := filepath.Join(f.TempDir(), "component.yaml")
 	f.Fuzz(func(t *testing.T, content []byte) {
-		rendered(t, Options{Component: file, Definitions: examples}, file, content)
+		checkRender(t, Options{Component: file, Definitions: examples}, file, content)
 	})
 }
 
-// Any bytes as the file of the context, which also stands in for everything that directives name.
+// The context file also supplies the values of all directives.
 func FuzzContextFile(f *testing.F) {
 	for _, seed := range []string{
 		"applicationParameters: {image: a, replicas: 2}\nsources: {secret/database: {password: p}, settings: {greeting: hello}}\ndependencies: {cache: {host: h}}\n",
@@ -39,13 +38,13 @@ func FuzzContextFile(f *testing.F) {
 	file := filepath.Join(f.TempDir(), "context.yaml")
 	f.Fuzz(func(t *testing.T, content []byte) {
 		for _, component := range []string{"kep.yaml", "v1.yaml"} {
-			rendered(t, Options{Component: filepath.Join("testdata/components", component), Definitions: examples, Context: file}, file, content)
+			checkRender(t, Options{Component: filepath.Join("testdata/components", component), Definitions: examples, Context: file}, file, content)
 		}
 	})
 }
 
-// rendered renders with content in a file, and judges over the same file as what is live.
-func rendered(t *testing.T, options Options, file string, content []byte) {
+// checkRender writes content to file and renders. It then uses the same file as the live objects.
+func checkRender(t *testing.T, options Options, file string, content []byte) {
 	t.Helper()
 	if err := os.WriteFile(file, content, 0o600); err != nil {
 		t.Fatal(err)

@@ -17,7 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/test/fuzzing"
 )
 
-// Any text as a definition in a folder: what cannot be compiled is found, always the same, and each time at a place.
+// Vet must be deterministic, report every compile error, and give each problem a position.
 func FuzzVet(f *testing.F) {
 	for _, file := range []string{"component/batch.cue", "component/site/template.cue", "trait/helper.cue", "trait/labelled/trait.cue"} {
 		f.Add(string(readSeed(f, filepath.Join(examples, file))), strings.HasPrefix(file, "trait"))
@@ -50,22 +50,22 @@ func FuzzVet(f *testing.F) {
 	})
 }
 
-// vetHere is Vet in this process, where the fuzzer sees what it reaches.
-func vetHere(dir string) ([]cue.Problem, error) {
+// vetInProcess is Vet without workers, so that the fuzzer gets coverage.
+func vetInProcess(dir string) ([]cue.Problem, error) {
 	folder, problems, err := readFolder(dir)
 	if err != nil {
 		return nil, err
 	}
-	for _, one := range folder.read {
-		problems = append(problems, one.place.inFolder(folder.vet(one))...)
+	for _, def := range folder.definitions {
+		problems = append(problems, def.location.inFolder(folder.vet(def))...)
 	}
 	return problemsOf(cue.NewError(problems)), nil
 }
 
 func checkVet(t *testing.T, folder, kind, source string) {
 	t.Helper()
-	problems, err := vetHere(folder)
-	again, _ := vetHere(folder)
+	problems, err := vetInProcess(folder)
+	again, _ := vetInProcess(folder)
 	if err != nil {
 		t.Errorf("the folder cannot be read: %v", err)
 	}
@@ -75,11 +75,11 @@ func checkVet(t *testing.T, folder, kind, source string) {
 	for _, problem := range problems {
 		fuzzing.Readable(t, problem.Message, source)
 		if !strings.HasPrefix(problem.Position, kind+"/thing.cue") {
-			t.Errorf("a problem has no place in the file: %#v", problem)
+			t.Errorf("a problem has no position in the file: %#v", problem)
 		}
 	}
 	if err := compiles(kind, source); err != nil && len(problems) == 0 {
-		t.Errorf("vet finds nothing wrong with what does not compile: %v", err)
+		t.Errorf("vet missed a compile error: %v", err)
 	}
 	schema, err := parametersOf(SchemaOptions{Definitions: folder, Name: "thing", Kind: kind})
 	if err != nil {
@@ -87,7 +87,7 @@ func checkVet(t *testing.T, folder, kind, source string) {
 		return
 	}
 	if _, err := json.Marshal(schema); err != nil {
-		t.Errorf("the schema is no JSON: %v", err)
+		t.Errorf("the schema is not valid JSON: %v", err)
 	}
 	if err := schema.Print(io.Discard); err != nil {
 		t.Errorf("the schema cannot be printed: %v", err)

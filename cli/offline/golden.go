@@ -6,26 +6,26 @@ import (
 	"os"
 )
 
-// TestOptions say which cases to run.
+// TestOptions configures Test.
 type TestOptions struct {
 	// Definitions is the folder of definitions, with cases beside them.
 	Definitions string
-	// Update writes what a case gives into what it expects, where it fails.
+	// Update rewrites the expectations of failing cases.
 	Update bool
 }
 
-// CaseResult is how a case went.
+// CaseResult is the result of one test case.
 type CaseResult struct {
 	// File of the case within the folder.
 	File string
-	// Failures say what is not as expected, each over one or more lines. None when the case passes.
+	// Failures has one possibly multi-line message per mismatch. It is empty if the case passed.
 	Failures []string
-	// Updated is set where the expectations were written anew.
+	// Updated is set if the expectations were rewritten.
 	Updated bool
 }
 
-// Test runs the cases that lie beside definitions, in the order of their places. The error is about the folder itself, or
-// about a case that could not be written.
+// Test runs the test cases of all definitions, in path order. It returns an error only if the folder cannot be read or
+// a case cannot be updated.
 func (b *Workbench) Test(ctx context.Context, options TestOptions) ([]CaseResult, error) {
 	folder, err := os.OpenRoot(options.Definitions)
 	if err != nil {
@@ -33,27 +33,27 @@ func (b *Workbench) Test(ctx context.Context, options TestOptions) ([]CaseResult
 	}
 	defer folder.Close()
 	definitions := newLibrary(folder.FS())
-	places, _, err := definitions.inventory()
+	locations, _, err := definitions.inventory()
 	if err != nil {
 		return nil, err
 	}
 	var results []CaseResult
-	for _, of := range places {
-		files, err := definitions.caseFiles(of)
+	for _, loc := range locations {
+		files, err := definitions.caseFiles(loc)
 		if err != nil {
 			return nil, err
 		}
 		for _, file := range files {
 			result := CaseResult{File: file}
-			read, err := definitions.readCase(file, of)
+			testCase, err := definitions.readCase(file, loc)
 			if err != nil {
 				result.Failures = []string{err.Error()}
 				results = append(results, result)
 				continue
 			}
-			got := b.run(ctx, definitions, read)
-			if result.Failures = got.against(read.Expect); options.Update && len(result.Failures) > 0 {
-				if err := updateCase(folder, file, got.expectation(read)); err != nil {
+			got := b.runCase(ctx, definitions, testCase)
+			if result.Failures = got.mismatches(testCase.Expect); options.Update && len(result.Failures) > 0 {
+				if err := updateCase(folder, file, got.expectation(testCase)); err != nil {
 					return nil, err
 				}
 				result = CaseResult{File: file, Updated: true}
@@ -64,35 +64,35 @@ func (b *Workbench) Test(ctx context.Context, options TestOptions) ([]CaseResult
 	return results, nil
 }
 
-// outcome is what a case gives.
-type outcome struct {
+// caseOutput is the actual result of a case.
+type caseOutput struct {
 	err     error
 	outputs []any
 	// waiting are the outputs that wait for others.
 	waiting []string
-	// status is nil where the case does not ask for it.
+	// status is nil unless the case uses it.
 	status *Status
 }
 
-// run renders a case, as Render does with files.
-func (b *Workbench) run(ctx context.Context, definitions library, read *goldenCase) outcome {
-	work, err := newWork(definitions, read.component(), "", read.Context)
+// runCase renders a case, as Render does with files.
+func (b *Workbench) runCase(ctx context.Context, definitions library, testCase *goldenCase) caseOutput {
+	work, err := newWork(definitions, testCase.component(), "", testCase.Context)
 	if err != nil {
-		return outcome{err: err}
+		return caseOutput{err: err}
 	}
 	result, err := b.render(ctx, definitions, work)
 	if err != nil {
-		return outcome{err: err}
+		return caseOutput{err: err}
 	}
-	got := outcome{outputs: []any{}, waiting: result.Waiting()}
+	got := caseOutput{outputs: []any{}, waiting: result.Waiting()}
 	for _, object := range result.Objects {
 		got.outputs = append(got.outputs, object.Object.Object)
 	}
-	if read.Status == nil && !read.Expect.wantsStatus() {
+	if testCase.Status == nil && !testCase.Expect.wantsStatus() {
 		return got
 	}
-	if read.Status != nil {
-		result.work.Context = work.Context.With(map[string]any{"status": read.Status})
+	if testCase.Status != nil {
+		result.work.Context = work.Context.With(map[string]any{"status": testCase.Status})
 	}
 	got.status, got.err = result.Status(ctx, "")
 	return got

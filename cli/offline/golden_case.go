@@ -15,26 +15,26 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// goldenCase is one file of a definition's tests: what is rendered, and what is expected of it.
+// goldenCase is one test file of a definition: the input and the expected result.
 type goldenCase struct {
-	// Type of the component; a component's own cases need none.
+	// Type is the component type. It defaults to the definition under test, if that is a component.
 	Type       string                        `json:"type,omitempty"`
 	Properties *runtime.RawExtension         `json:"properties,omitempty"`
 	Traits     []corev1alpha1.ComponentTrait `json:"traits,omitempty"`
-	// Context is laid over the context, as the file of wheel render --values is.
+	// Context overrides context fields, like wheel render --values.
 	Context map[string]any `json:"context,omitempty"`
-	// Status is what is live by output name: objects, or their status alone, as the file of wheel render --status has it.
+	// Status holds live objects or their status by output name, like wheel render --status.
 	Status map[string]any `json:"status,omitempty"`
 	Expect expectation    `json:"expect,omitempty"`
 }
 
-// expectation is what a case is held against. What it leaves out may be anything.
+// expectation is the expected result of a case. Omitted fields are not checked.
 type expectation struct {
 	// Outputs are all objects in their order.
 	Outputs []any `json:"outputs,omitempty"`
-	// Waiting are the outputs that wait for what is live of others, as wheel render warns of them.
+	// Waiting lists the outputs that wait for other live objects, as wheel render reports them.
 	Waiting []string `json:"waiting,omitempty"`
-	// Error is a part of the message with which the rendering, or its status, is refused.
+	// Error is a substring of the expected render or status error.
 	Error   string         `json:"error,omitempty"`
 	Healthy *bool          `json:"healthy,omitempty"`
 	Message *string        `json:"message,omitempty"`
@@ -50,24 +50,24 @@ func (e expectation) wantsStatus() bool {
 }
 
 // caseFiles lists the cases of a definition: in tests within its folder, or in <file>.tests beside its file.
-func (l library) caseFiles(of place) ([]string, error) {
-	folder := path.Join(of.at, "tests")
-	if file, ok := strings.CutSuffix(of.at, ".cue"); ok {
+func (l library) caseFiles(loc location) ([]string, error) {
+	folder := path.Join(loc.path, "tests")
+	if file, ok := strings.CutSuffix(loc.path, ".cue"); ok {
 		folder = file + testsSuffix
 	}
 	var files []string
 	for _, pattern := range []string{"*.yaml", "*.yml"} {
 		names, err := fs.Glob(l.files, folder+"/"+pattern)
 		if err != nil {
-			return nil, fmt.Errorf("looking for the cases of %s: %w", of.at, err)
+			return nil, fmt.Errorf("looking for the cases of %s: %w", loc.path, err)
 		}
 		files = append(files, names...)
 	}
 	return files, nil
 }
 
-// readCase reads a case of a definition. The error says what a case has.
-func (l library) readCase(file string, of place) (*goldenCase, error) {
+// readCase parses a case file. A decoding error lists the valid fields.
+func (l library) readCase(file string, loc location) (*goldenCase, error) {
 	content, err := definition.ReadFile(l.files, file)
 	if err != nil {
 		return nil, fmt.Errorf("reading the case: %w", err)
@@ -76,31 +76,31 @@ func (l library) readCase(file string, of place) (*goldenCase, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the case is not valid YAML: %w", err)
 	}
-	read := &goldenCase{}
+	testCase := &goldenCase{}
 	decoder := json.NewDecoder(bytes.NewReader(converted))
 	decoder.DisallowUnknownFields()
 	decoder.UseNumber()
-	if err := decoder.Decode(read); err != nil {
-		return nil, fmt.Errorf("the case cannot be read: %w; it has properties, traits, context, status and expect: {outputs, waiting, error, healthy, message, exports}", inWords(err))
+	if err := decoder.Decode(testCase); err != nil {
+		return nil, fmt.Errorf("the case cannot be read: %w; it has properties, traits, context, status and expect: {outputs, waiting, error, healthy, message, exports}", friendlyTypeError(err))
 	}
-	if read.Type == "" && of.kind == kindComponent {
-		read.Type = of.name
+	if testCase.Type == "" && loc.kind == kindComponent {
+		testCase.Type = loc.name
 	}
-	if read.Type == "" {
+	if testCase.Type == "" {
 		return nil, fmt.Errorf("the case has no type: the case of a trait says which type of component the trait is on, and lists it under traits")
 	}
-	return read, nil
+	return testCase, nil
 }
 
-// component is the Component that a case describes. Its name may be in the context.
+// component returns the Component of a case. The context may set its name and namespace.
 func (c *goldenCase) component() *corev1alpha1.Component {
-	named := func(key, otherwise string) string {
+	contextString := func(key, fallback string) string {
 		if text, ok := c.Context[key].(string); ok {
 			return text
 		}
-		return otherwise
+		return fallback
 	}
-	component := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Name: named("name", "example"), Namespace: named("namespace", "default")}}
+	component := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Name: contextString("name", "example"), Namespace: contextString("namespace", "default")}}
 	component.Spec.Type, component.Spec.Properties, component.Spec.Traits = c.Type, c.Properties, c.Traits
 	return component
 }

@@ -7,8 +7,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// against says what of an outcome is not as expected.
-func (o outcome) against(want expectation) []string {
+// mismatches returns the differences from want.
+func (o caseOutput) mismatches(want expectation) []string {
 	switch {
 	case want.isEmpty():
 		return []string{"the case expects nothing: write expect, or run with --update to take what it gives"}
@@ -40,32 +40,33 @@ func (o outcome) against(want expectation) []string {
 	return failures
 }
 
-// compare adds the difference between two values as YAML, which has fields in order and numbers by their value.
-func compare(failures []string, what string, want, got any) []string {
-	wanted, err := yaml.Marshal(want)
+// compare appends the diff of two values. It compares them as YAML, which normalizes key order and numbers.
+func compare(failures []string, field string, want, got any) []string {
+	wantYAML, err := yaml.Marshal(want)
 	if err != nil {
-		return append(failures, fmt.Sprintf("%s: what is expected cannot be written as YAML: %v", what, err))
+		return append(failures, fmt.Sprintf("%s: what is expected cannot be written as YAML: %v", field, err))
 	}
-	given, err := yaml.Marshal(got)
+	gotYAML, err := yaml.Marshal(got)
 	if err != nil {
-		return append(failures, fmt.Sprintf("%s: what was rendered cannot be written as YAML: %v", what, err))
+		return append(failures, fmt.Sprintf("%s: what was rendered cannot be written as YAML: %v", field, err))
 	}
-	if string(wanted) == string(given) {
+	if string(wantYAML) == string(gotYAML) {
 		return failures
 	}
-	return append(failures, what+" (-want +got):\n"+strings.Join(Difference(linesOf(wanted), linesOf(given)), "\n"))
+	return append(failures, field+" (-want +got):\n"+strings.Join(Difference(linesOf(wantYAML), linesOf(gotYAML)), "\n"))
 }
 
 func linesOf(text []byte) []string {
 	return strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
 }
 
-// expectation is what the case would have to expect. It keeps to what the case looks at; one that looks at nothing gets all.
-func (o outcome) expectation(read *goldenCase) expectation {
+// expectation returns the expectation that would make the case pass. It keeps to the fields that the case checks, or
+// uses all if it checks none.
+func (o caseOutput) expectation(testCase *goldenCase) expectation {
 	if o.err != nil {
 		return expectation{Error: o.err.Error()}
 	}
-	old := read.Expect
+	old := testCase.Expect
 	fresh := old.isEmpty() || old.Error != ""
 	updated := expectation{}
 	if fresh || old.Outputs != nil {

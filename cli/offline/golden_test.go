@@ -35,22 +35,22 @@ func TestGoldenCases(t *testing.T) {
 		text string
 		want []string
 	}{
-		"as expected":       {"expect:\n" + outputsOfThing, nil},
-		"status":            {"status: {workload: {ready: 1}}\nexpect: {healthy: true, message: 1 ready, exports: {ready: 1}}", nil},
-		"no objects wanted": {"expect: {outputs: []}", []string{"- []", "+ - apiVersion: v1"}},
-		"nothing live":      {"expect: {healthy: false}", nil},
-		"an error":          {"properties: {size: x}\nexpect: {error: 'parameter \"size\": got string \"x\"'}", nil},
-		"a name":            {"context: {name: other}\nexpect: {outputs: [{apiVersion: v1, kind: Thing, metadata: {name: other}, spec: {size: 1}}]}", nil},
-		"a large number":    {"properties: {big: 9007199254740993}\nexpect: {outputs: [{apiVersion: v1, kind: Thing, metadata: {name: example}, spec: {size: 1, big: 9007199254740993}}]}", nil},
-		"another number":    {"properties: {big: 9007199254740993}\nexpect: {outputs: [{apiVersion: v1, kind: Thing, metadata: {name: example}, spec: {size: 1, big: 9007199254740992}}]}", []string{"- ", "9007199254740992", "+ ", "9007199254740993"}},
-		"another value":     {"properties: {size: 2}\nexpect:\n" + outputsOfThing, []string{"outputs (-want +got):", "-     size: 1", "+     size: 2", "… 2 unchanged"}},
-		"all that differs":  {"status: {workload: {ready: 1}}\nexpect: {healthy: false, message: none, exports: {ready: 2}}", []string{"healthy (-want +got):\n- false\n+ true", "message (-want +got):\n- none\n+ 1 ready", "exports (-want +got):\n- ready: 2\n+ ready: 1"}},
-		"no error":          {"expect: {error: some}", []string{"got no error, want one with this in it: some"}},
-		"another error":     {"properties: {size: x}\nexpect: {error: some}", []string{"got the error: parameter", "want this in it: some"}},
-		"an error too many": {"properties: {sise: 1}\nexpect: {healthy: true}", []string{`error: unknown parameter "sise": did you mean "size"?`}},
-		"no expectation":    {"properties: {size: 1}", []string{"expects nothing"}},
-		"an unknown field":  {"expects: {}", []string{`unknown field "expects"`, "it has properties"}},
-		"no YAML":           {"a: [", []string{"the case is not valid YAML"}},
+		"as expected":        {"expect:\n" + outputsOfThing, nil},
+		"status":             {"status: {workload: {ready: 1}}\nexpect: {healthy: true, message: 1 ready, exports: {ready: 1}}", nil},
+		"no objects wanted":  {"expect: {outputs: []}", []string{"- []", "+ - apiVersion: v1"}},
+		"nothing live":       {"expect: {healthy: false}", nil},
+		"an error":           {"properties: {size: x}\nexpect: {error: 'parameter \"size\": got string \"x\"'}", nil},
+		"a name":             {"context: {name: other}\nexpect: {outputs: [{apiVersion: v1, kind: Thing, metadata: {name: other}, spec: {size: 1}}]}", nil},
+		"a large number":     {"properties: {big: 9007199254740993}\nexpect: {outputs: [{apiVersion: v1, kind: Thing, metadata: {name: example}, spec: {size: 1, big: 9007199254740993}}]}", nil},
+		"another number":     {"properties: {big: 9007199254740993}\nexpect: {outputs: [{apiVersion: v1, kind: Thing, metadata: {name: example}, spec: {size: 1, big: 9007199254740992}}]}", []string{"- ", "9007199254740992", "+ ", "9007199254740993"}},
+		"another value":      {"properties: {size: 2}\nexpect:\n" + outputsOfThing, []string{"outputs (-want +got):", "-     size: 1", "+     size: 2", "… 2 unchanged"}},
+		"several mismatches": {"status: {workload: {ready: 1}}\nexpect: {healthy: false, message: none, exports: {ready: 2}}", []string{"healthy (-want +got):\n- false\n+ true", "message (-want +got):\n- none\n+ 1 ready", "exports (-want +got):\n- ready: 2\n+ ready: 1"}},
+		"no error":           {"expect: {error: some}", []string{"got no error, want one with this in it: some"}},
+		"another error":      {"properties: {size: x}\nexpect: {error: some}", []string{"got the error: parameter", "want this in it: some"}},
+		"unexpected error":   {"properties: {sise: 1}\nexpect: {healthy: true}", []string{`error: unknown parameter "sise": did you mean "size"?`}},
+		"no expectation":     {"properties: {size: 1}", []string{"expects nothing"}},
+		"an unknown field":   {"expects: {}", []string{`unknown field "expects"`, "it has properties"}},
+		"no YAML":            {"a: [", []string{"the case is not valid YAML"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -79,17 +79,17 @@ outputs: [
 	{name: "app", value: {apiVersion: "v1", kind: "Thing", host: context.outputs.db.status.exports.host}},
 	{name: "db", type: "component", value: type: "thing"},
 ]`
-	const there = "context: {outputs: {db: {status: {isHealthy: %s, exports: {host: h}}}}}\n"
+	const liveContext = "context: {outputs: {db: {status: {isHealthy: %s, exports: {host: h}}}}}\n"
 	for name, tc := range map[string]struct {
 		text string
 		want []string
 	}{
-		"waits":                {"expect: {waiting: [output app waits for context.outputs.db.status.exports.host], healthy: false}", nil},
-		"waits in words":       {"expect: {message: output app waits for context.outputs.db.status.exports.host}", nil},
-		"waits without notice": {"expect: {waiting: []}", []string{"waiting (-want +got)", "+ - output app waits"}},
-		"filled":               {strings.Replace(there, "%s", "true", 1) + "expect: {waiting: [], healthy: true}", nil},
-		"filled and failed":    {strings.Replace(there, "%s", "false", 1) + "expect: {healthy: false, message: 'output db, Component example-db, is not healthy'}", nil},
-		"the status alone":     {"context: {outputs: {db: {exports: {host: h}}}}\nexpect: {waiting: []}", nil},
+		"waits":             {"expect: {waiting: [output app waits for context.outputs.db.status.exports.host], healthy: false}", nil},
+		"waiting message":   {"expect: {message: output app waits for context.outputs.db.status.exports.host}", nil},
+		"unexpected wait":   {"expect: {waiting: []}", []string{"waiting (-want +got)", "+ - output app waits"}},
+		"filled":            {strings.Replace(liveContext, "%s", "true", 1) + "expect: {waiting: [], healthy: true}", nil},
+		"filled and failed": {strings.Replace(liveContext, "%s", "false", 1) + "expect: {healthy: false, message: 'output db, Component example-db, is not healthy'}", nil},
+		"the status alone":  {"context: {outputs: {db: {exports: {host: h}}}}\nexpect: {waiting: []}", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -119,11 +119,11 @@ outputs: [
 			t.Fatalf("got %+v, %v", results, err)
 		}
 		if again, err := bench.Test(t.Context(), TestOptions{Definitions: dir}); err != nil || len(again[0].Failures) > 0 {
-			t.Errorf("what was written is not as expected: %+v, %v", again, err)
+			t.Errorf("the updated case fails: %+v, %v", again, err)
 		}
 		text, err := os.ReadFile(filepath.Join(dir, "component/composed.tests/case.yaml"))
 		if err != nil || !strings.Contains(string(text), "waiting:\n") {
-			t.Errorf("the case says nothing of what waits: %s, %v", text, err)
+			t.Errorf("the updated case lacks waiting: %s, %v", text, err)
 		}
 	})
 }

@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// updateCase writes new expectations into the file of a case and leaves the rest of it as it is.
+// updateCase rewrites the expect block of a case file, and preserves the rest.
 func updateCase(folder *os.Root, file string, expect expectation) error {
 	content, err := folder.ReadFile(file)
 	if err != nil {
@@ -28,7 +28,7 @@ func updateCase(folder *os.Root, file string, expect expectation) error {
 	return nil
 }
 
-// replaceExpect puts block in the place of the key expect at the top level of a YAML text, or at its end.
+// replaceExpect replaces the top-level expect key of a YAML text with block, or appends block.
 func replaceExpect(text, block string) (string, error) {
 	if strings.HasPrefix(strings.TrimSpace(text), "{") {
 		return "", fmt.Errorf("the case is written in braces: write it as YAML in lines, so that expect can be replaced")

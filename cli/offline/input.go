@@ -33,7 +33,7 @@ func readComponent(ctx context.Context, file string) (*corev1alpha1.Component, e
 	decoder := json.NewDecoder(bytes.NewReader(content))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(component); err != nil {
-		return nil, fmt.Errorf("%s is no Component: %w", file, inWords(err))
+		return nil, fmt.Errorf("%s is no Component: %w", file, friendlyTypeError(err))
 	}
 	if component.Kind != "Component" || component.GroupVersionKind().Group != corev1alpha1.GroupVersion.Group {
 		return nil, fmt.Errorf("%s holds a %s of %s, want a Component of %s",
@@ -56,7 +56,7 @@ func readMap(ctx context.Context, file string) (map[string]any, error) {
 	}
 	values := map[string]any{}
 	if err := exact.Decode(content, &values); err != nil {
-		return nil, fmt.Errorf("%s must hold a map: %w", file, inWords(err))
+		return nil, fmt.Errorf("%s must hold a map: %w", file, friendlyTypeError(err))
 	}
 	return values, nil
 }
@@ -77,10 +77,10 @@ func ReadJSON(ctx context.Context, file string) ([]byte, error) {
 	return converted, nil
 }
 
-// maxInput bounds a file that a person hands in, in bytes.
+// maxInput limits the size of an input file, in bytes.
 const maxInput = 16 << 20
 
-// readInput reads a file, which may be a pipe: one that nobody writes to is read until ctx ends.
+// readInput reads a file or pipe. It returns when ctx is done, even if the pipe has no writer.
 func readInput(ctx context.Context, name string) ([]byte, error) {
 	type content struct {
 		bytes []byte
@@ -108,32 +108,32 @@ func readInput(ctx context.Context, name string) ([]byte, error) {
 	}
 }
 
-// inWords says of JSON that does not fit what it should be, without the names that a program has for it.
-func inWords(err error) error {
-	wrong := (*json.UnmarshalTypeError)(nil)
-	if !errors.As(err, &wrong) {
+// friendlyTypeError rewrites a JSON type error without Go type names.
+func friendlyTypeError(err error) error {
+	typeErr := (*json.UnmarshalTypeError)(nil)
+	if !errors.As(err, &typeErr) {
 		return err
 	}
 	wanted := map[reflect.Kind]string{
 		reflect.String: "a text", reflect.Bool: "true or false", reflect.Map: "a map", reflect.Struct: "a map",
 		reflect.Slice: "a list", reflect.Int64: "a number", reflect.Int: "a number",
-	}[wrong.Type.Kind()]
+	}[typeErr.Type.Kind()]
 	if wanted == "" {
 		wanted = "something else"
 	}
-	given := map[string]string{"object": "a map", "array": "a list", "string": "a text", "bool": "true or false"}[strings.Fields(wrong.Value)[0]]
-	if given == "" {
-		given = "a " + strings.Fields(wrong.Value)[0]
+	actual := map[string]string{"object": "a map", "array": "a list", "string": "a text", "bool": "true or false"}[strings.Fields(typeErr.Value)[0]]
+	if actual == "" {
+		actual = "a " + strings.Fields(typeErr.Value)[0]
 	}
-	if wrong.Field == "" {
-		return fmt.Errorf("it is %s, want %s", given, wanted)
+	if typeErr.Field == "" {
+		return fmt.Errorf("it is %s, want %s", actual, wanted)
 	}
-	return fmt.Errorf("%s is %s, want %s", wrong.Field, given, wanted)
+	return fmt.Errorf("%s is %s, want %s", typeErr.Field, actual, wanted)
 }
 
-// toJSON reads YAML. What the library says of a key that JSON does not have is broken.
+// toJSON converts one YAML document. It replaces the library's garbled message for non-string keys.
 func toJSON(content []byte) ([]byte, error) {
-	if several(content) {
+	if hasMultipleDocuments(content) {
 		return nil, errors.New("it holds more than one document: keep one in a file")
 	}
 	converted, err := yaml.YAMLToJSONStrict(content)
@@ -143,8 +143,8 @@ func toJSON(content []byte) ([]byte, error) {
 	return converted, err
 }
 
-// several tells whether YAML holds more than one document that says anything.
-func several(content []byte) bool {
+// hasMultipleDocuments reports whether content has more than one non-empty YAML document.
+func hasMultipleDocuments(content []byte) bool {
 	reader := utilyaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(content)))
 	documents := 0
 	for {

@@ -1,5 +1,3 @@
-// Package offline is what definition authors do without a cluster: render components from a folder of definitions, check and test these, and
-// describe their parameters.
 package offline
 
 import (
@@ -18,32 +16,34 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// Kinds of definitions, which are the names of folders too.
+// Definition kinds, which are also folder names.
 const (
 	kindComponent = "component"
 	kindTrait     = "trait"
 )
 
-// library is a folder of definitions: component/<name>/*.cue or component/<name>.cue, and trait likewise; and, at any
-// depth, files in KubeVela's own form, which say themselves what they define.
+// library is a folder of definitions: <kind>/<name>/*.cue or <kind>/<name>.cue, and files with a KubeVela header at any
+// depth.
 type library struct {
 	files fs.FS
-	// deprecated is where KubeVela keeps what it gave up, beside the folder that was named; nil for other folders.
+	// deprecated is the sibling folder with KubeVela's deprecated definitions, or nil.
 	deprecated fs.FS
-	// places are, by kind, those that errors name in the definitions that were read, each followed by the one in the folder.
-	places map[string][]string
+	// pathRewrites holds, by kind, old/new pairs that map error positions in loaded definitions to paths in the folder.
+	pathRewrites map[string][]string
 }
 
-func newLibrary(files fs.FS) library { return library{files: files, places: map[string][]string{}} }
+func newLibrary(files fs.FS) library {
+	return library{files: files, pathRewrites: map[string][]string{}}
+}
 
-// Folders of KubeVela's own library, whose chart ships the first two. Of one definition in several the first counts.
+// Folders of KubeVela's library that its chart ships, in order of precedence.
 const (
 	velaInternal   = "internal"
 	velaDeprecated = "deprecated"
 )
 
-// openLibrary opens a folder of definitions. What is called internal and has deprecated beside it is KubeVela's, of which each
-// is half. Without a folder, there are only the built-in types.
+// openLibrary opens a folder of definitions. A folder named internal also uses a sibling named deprecated, as in
+// KubeVela's library. If dir is empty, only built-in types are available.
 func openLibrary(dir string) (library, func(), error) {
 	if dir == "" {
 		return newLibrary(embed.FS{}), func() {}, nil
@@ -53,16 +53,16 @@ func openLibrary(dir string) (library, func(), error) {
 		return library{}, nil, fmt.Errorf("opening the folder of definitions: %w", err)
 	}
 	opened := newLibrary(folder.FS())
-	whole, err := filepath.Abs(dir)
-	if err != nil || filepath.Base(whole) != velaInternal {
+	absolute, err := filepath.Abs(dir)
+	if err != nil || filepath.Base(absolute) != velaInternal {
 		return opened, func() { _ = folder.Close() }, nil
 	}
-	beside, err := os.OpenRoot(filepath.Join(filepath.Dir(whole), velaDeprecated))
+	sibling, err := os.OpenRoot(filepath.Join(filepath.Dir(absolute), velaDeprecated))
 	if err != nil {
 		return opened, func() { _ = folder.Close() }, nil
 	}
-	opened.deprecated = beside.FS()
-	return opened, func() { _, _ = folder.Close(), beside.Close() }, nil
+	opened.deprecated = sibling.FS()
+	return opened, func() { _, _ = folder.Close(), sibling.Close() }, nil
 }
 
 // component finds the definition of a component type.
@@ -91,34 +91,35 @@ func (l library) find(kind, typ string) (definition.Trait, error) {
 	return found, fmt.Errorf("%w; built-in types are %s", err, strings.Join(builtin.Names(kind), ", "))
 }
 
-// findInFolder looks where a definition belongs before it looks everywhere.
+// findInFolder tries the conventional path first, and then searches all files.
 func (l library) findInFolder(kind, typ string) (definition.Trait, error) {
 	reference, err := definition.ParseReference(typ)
 	if err != nil {
 		return definition.Trait{}, err
 	}
 	for _, name := range slices.Compact([]string{reference.ObjectName(), reference.Name}) {
-		switch found, err := l.at(kind, name); {
+		switch found, err := l.readByName(kind, name); {
 		case err == nil:
-			return inLine(found, reference)
+			return withAPILine(found, reference)
 		case !errors.Is(err, fs.ErrNotExist):
 			return definition.Trait{}, err
 		}
 	}
 	found, err := l.search(kind, reference.Name)
 	if unknown := (*unknownError)(nil); errors.As(err, &unknown) && l.deprecated != nil {
-		if found, deprecatedErr := (library{files: l.deprecated, places: l.places}).search(kind, reference.Name); deprecatedErr == nil {
-			return inLine(found, reference)
+		if found, deprecatedErr := (library{files: l.deprecated, pathRewrites: l.pathRewrites}).search(kind, reference.Name); deprecatedErr == nil {
+			return withAPILine(found, reference)
 		}
 	}
 	if err != nil {
 		return definition.Trait{}, err
 	}
-	return inLine(found, reference)
+	return withAPILine(found, reference)
 }
 
-// inLine gives a definition of the first API line, which need not say so, the one that was asked for.
-func inLine(found definition.Trait, reference definition.Reference) (definition.Trait, error) {
+// withAPILine checks a definition against the requested API line. A definition on the default line adopts the requested
+// one.
+func withAPILine(found definition.Trait, reference definition.Reference) (definition.Trait, error) {
 	switch {
 	case reference.Line == "" || reference.Line == found.APIVersion:
 	case found.APIVersion != definition.DefaultAPIVersion:
@@ -129,65 +130,65 @@ func inLine(found definition.Trait, reference definition.Reference) (definition.
 	return found, nil
 }
 
-// at reads the definition in a folder, or in a file of that name.
-func (l library) at(kind, name string) (definition.Trait, error) {
-	at := path.Join(kind, name)
-	if info, err := fs.Stat(l.files, at); err != nil || !info.IsDir() {
-		at += ".cue"
+// readByName reads the definition in <kind>/<name> or <kind>/<name>.cue.
+func (l library) readByName(kind, name string) (definition.Trait, error) {
+	file := path.Join(kind, name)
+	if info, err := fs.Stat(l.files, file); err != nil || !info.IsDir() {
+		file += ".cue"
 	}
-	return l.read(place{kind: kind, name: name, at: at})
+	return l.read(location{kind: kind, name: name, path: file})
 }
 
-// read reads the definition at a place, and remembers where its files lie.
-func (l library) read(from place) (definition.Trait, error) {
-	found, err := l.readDefinition(from)
+// read reads a definition, and records its paths for error messages.
+func (l library) read(loc location) (definition.Trait, error) {
+	found, err := l.readDefinition(loc)
 	for _, name := range append(found.FileNames(), statusTextNames...) {
-		within := from.name + "/" + name + ":"
-		l.places[from.kind] = append(l.places[from.kind], within, from.inFolder([]cue.Problem{{Position: within}})[0].Position)
+		within := loc.name + "/" + name + ":"
+		l.pathRewrites[loc.kind] = append(l.pathRewrites[loc.kind], within, loc.inFolder([]cue.Problem{{Position: within}})[0].Position)
 	}
 	return found, err
 }
 
-func (l library) readDefinition(from place) (definition.Trait, error) {
+func (l library) readDefinition(loc location) (definition.Trait, error) {
 	switch {
-	case strings.HasSuffix(from.at, ".cue"):
-		found, err := definition.FromFile(l.files, from.at, from.name)
+	case strings.HasSuffix(loc.path, ".cue"):
+		found, err := definition.FromFile(l.files, loc.path, loc.name)
 		return definition.Trait{Definition: found}, err
-	case from.kind == kindTrait:
-		return definition.TraitFromDirectory(l.files, from.at)
+	case loc.kind == kindTrait:
+		return definition.TraitFromDirectory(l.files, loc.path)
 	}
-	found, err := definition.FromDirectory(l.files, from.at)
+	found, err := definition.FromDirectory(l.files, loc.path)
 	return definition.Trait{Definition: found}, err
 }
 
-// inFolder is err with places that a person finds in the folder, as wheel vet has them. Where a component and a trait have one
-// name, they are in the one of kind.
+// inFolder rewrites the positions in err to paths within the folder, like wheel vet. If a component and a trait share a
+// name, kind decides.
 func (l library) inFolder(kind string, err error) error {
 	if err == nil {
 		return nil
 	}
-	places := slices.Concat(l.places[kind], l.places[kindComponent], l.places[kindTrait])
-	return &faultError{text: strings.NewReplacer(places...).Replace(err.Error()), err: err}
+	rewrites := slices.Concat(l.pathRewrites[kind], l.pathRewrites[kindComponent], l.pathRewrites[kindTrait])
+	return &messageError{text: strings.NewReplacer(rewrites...).Replace(err.Error()), err: err}
 }
 
-// search looks through all files in KubeVela's own form.
+// search scans all files with a KubeVela header.
 func (l library) search(kind, name string) (definition.Trait, error) {
-	var places, names []string
-	err := fs.WalkDir(l.files, ".", func(at string, entry fs.DirEntry, err error) error {
+	var paths, names []string
+	err := fs.WalkDir(l.files, ".", func(file string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
-		if entry.IsDir() || !strings.HasSuffix(at, ".cue") {
+		if entry.IsDir() || !strings.HasSuffix(file, ".cue") {
 			return nil
 		}
-		source, err := definition.ReadFile(l.files, at)
+		source, err := definition.ReadFile(l.files, file)
 		if err != nil {
 			return err
 		}
 		switch header := cue.FindHeader(source); {
 		case header.Type != kind:
 		case header.Name == name:
-			places = append(places, at)
+			paths = append(paths, file)
 		default:
 			names = append(names, header.Name)
 		}
@@ -196,35 +197,35 @@ func (l library) search(kind, name string) (definition.Trait, error) {
 	if err != nil {
 		return definition.Trait{}, fmt.Errorf("looking for definitions: %w", err)
 	}
-	switch places = preferred(places); len(places) {
+	switch paths = preferred(paths); len(paths) {
 	case 0:
 		return definition.Trait{}, &unknownError{l.unknown(kind, name, names)}
 	case 1:
-		return l.read(place{kind: kind, name: name, at: places[0]})
+		return l.read(location{kind: kind, name: name, path: paths[0]})
 	}
-	return definition.Trait{}, fmt.Errorf("%s %q is defined more than once: %s", kind, name, strings.Join(places, ", "))
+	return definition.Trait{}, fmt.Errorf("%s %q is defined more than once: %s", kind, name, strings.Join(paths, ", "))
 }
 
-// preferred are the places that count, of those that define the same.
-func preferred(places []string) []string {
+// preferred narrows duplicate definitions to the folder with the highest precedence.
+func preferred(paths []string) []string {
 	for _, folder := range []string{velaInternal, velaDeprecated} {
 		var within []string
-		for _, at := range places {
-			if strings.HasPrefix(at, folder+"/") {
-				within = append(within, at)
+		for _, file := range paths {
+			if strings.HasPrefix(file, folder+"/") {
+				within = append(within, file)
 			}
 		}
 		if len(within) > 0 {
 			return within
 		}
 	}
-	return places
+	return paths
 }
 
-// unknownError is about a definition that is not there.
+// unknownError indicates that a definition does not exist.
 type unknownError struct{ error }
 
-// unknown names what there is instead, so that a typo explains itself.
+// unknown returns a not-found error that lists the available names.
 func (l library) unknown(kind, name string, names []string) error {
 	if entries, err := fs.ReadDir(l.files, kind); err == nil {
 		for _, entry := range entries {

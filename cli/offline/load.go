@@ -14,31 +14,29 @@ type Entry struct {
 	Kind string
 	// Place is the folder or file that it was read from.
 	Place string
-	// Trait is the definition. Phase and AppliesTo are empty but for traits.
+	// Trait is the definition. Phase and AppliesTo are set only for traits.
 	definition.Trait
 }
 
-// Load reads all definitions in a folder, in the order of their places, for those who hand them on. The problems are all
-// that keeps any of them from being read, compiled or rendered; Vet finds more than these. Of steps, which no evaluation by
-// itself says much about, the text alone is looked at. The error is about the folder itself.
+// Load reads all definitions in a folder, in path order. It reports only problems that prevent reading, compiling or
+// rendering; Vet finds more. Steps are only parsed. It returns an error only for the folder itself.
 func (b *Workbench) Load(ctx context.Context, dir string) ([]Entry, []cue.Problem, error) {
 	vetter, problems, err := readFolder(dir)
 	if err != nil {
 		return nil, nil, err
 	}
-	found, err := b.lookAt(ctx, vetter, question{Definitions: dir, OnlyBroken: true})
+	found, err := b.vetEach(ctx, vetter, workerRequest{Definitions: dir, OnlyBroken: true})
 	if err != nil {
 		return nil, nil, err
 	}
 	var entries []Entry
-	for _, one := range vetter.read {
-		entries = append(entries, Entry{Kind: one.kind, Place: one.place.at, Trait: one.definition})
+	for _, def := range vetter.definitions {
+		entries = append(entries, Entry{Kind: def.kind, Place: def.location.path, Trait: def.definition})
 	}
 	return entries, problemsOf(cue.NewError(append(problems, found...))), nil
 }
 
-// Compile finds what is wrong with one definition as such. Of a step the text alone is looked at. The error has a *cue.Error in
-// it.
+// Compile validates a single definition. Steps are only parsed. The error wraps a *cue.Error.
 func (b *Workbench) Compile(ctx context.Context, entry Entry) error {
 	switch entry.Kind {
 	case kindComponent:
@@ -50,9 +48,9 @@ func (b *Workbench) Compile(ctx context.Context, entry Entry) error {
 	return err
 }
 
-// broken finds what keeps a definition from rendering. That the CUE evaluator breaks down over it does so too.
-func (v *vetter) broken(one vetted) (problems []cue.Problem) {
-	if one.kind == kindStep {
+// blockingProblems returns the problems that prevent rendering, including a panic of the CUE evaluator.
+func (v *vetter) blockingProblems(def vetTarget) (problems []cue.Problem) {
+	if def.kind == kindStep {
 		return nil
 	}
 	defer func() {
@@ -60,6 +58,6 @@ func (v *vetter) broken(one vetted) (problems []cue.Problem) {
 			problems = []cue.Problem{panicked(failure)}
 		}
 	}()
-	_, _, problems = v.evaluate(one)
-	return append(problems, checkOutputs(one.written)...)
+	_, _, problems = v.evaluate(def)
+	return append(problems, checkOutputs(def.parsedDefinition)...)
 }

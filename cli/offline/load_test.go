@@ -37,8 +37,8 @@ func TestLoadReadsEveryKindAndForm(t *testing.T) {
 	}
 }
 
-// What Vet finds beside what keeps a definition from rendering is no reason not to hand it on.
-func TestLoadFindsWhatKeepsFromRendering(t *testing.T) {
+// Problems that do not prevent rendering are left to Vet.
+func TestLoadReportsOnlyBlockingProblems(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "component/unread.cue", "parameters: {a: int}\noutputs: [{name: \"a\", value: {apiVersion: \"v1\", kind: \"T\"}}]")
 	if entries, problems, err := bench.Load(t.Context(), dir); err != nil || len(problems) > 0 || len(entries) != 1 {
@@ -50,20 +50,19 @@ func TestLoadFindsWhatKeepsFromRendering(t *testing.T) {
 	write(t, dir, "component/conflict.cue", good+"message: 1 & \"x\"\n")
 	write(t, dir, "trait/t.cue", "phase: \"soon\"")
 	_, problems, err := bench.Load(t.Context(), dir)
-	var places []string
+	var positions []string
 	for _, problem := range problems {
-		places = append(places, problem.Position)
+		positions = append(positions, problem.Position)
 	}
-	if diff := cmp.Diff([]string{"component/conflict.cue:8:10", "trait/t.cue:1:1"}, places); diff != "" || err != nil {
+	if diff := cmp.Diff([]string{"component/conflict.cue:8:10", "trait/t.cue:1:1"}, positions); diff != "" || err != nil {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
 	if _, _, err := bench.Load(t.Context(), filepath.Join(dir, "none")); err == nil {
-		t.Error("a folder that is not there was loaded")
+		t.Error("a missing folder was loaded")
 	}
 }
 
-// What definition.yaml says has its effect without a cluster too.
-func TestRenderKeepsToTheMetadata(t *testing.T) {
+func TestRenderHonorsMetadataFile(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "component/web/a.cue",
 		"parameters: size: string\noutputs: [{name: \"a\", value: {apiVersion: \"v1\", kind: \"T\", size: parameters.size}}]")
@@ -93,7 +92,7 @@ func TestRenderKeepsToTheMetadata(t *testing.T) {
 	}
 }
 
-// KubeVela's own library is two halves side by side. Where both define the same the present one counts.
+// KubeVela's library has sibling folders, of which internal takes precedence.
 func TestKubeVelaLibraryLayout(t *testing.T) {
 	dir := t.TempDir()
 	vela := func(file, name, from string) {
@@ -110,7 +109,7 @@ func TestKubeVelaLibraryLayout(t *testing.T) {
 		component := write(t, dir, "c.yaml", "apiVersion: core.wheelwright.dev/v1alpha1\nkind: Component\nmetadata: {name: a}\nspec: {type: "+tc.typ+"}\n")
 		result, err := bench.Render(t.Context(), Options{Component: component, Definitions: filepath.Join(dir, tc.folder)})
 		if err != nil || result.Objects[0].Object.Object["from"] != tc.want {
-			t.Errorf("%s of %s: got %v, %v, want that of %s", tc.typ, tc.folder, result, err, tc.want)
+			t.Errorf("%s of %s: got %v, %v, want the definition from %s", tc.typ, tc.folder, result, err, tc.want)
 		}
 	}
 	component := write(t, dir, "c.yaml", "apiVersion: core.wheelwright.dev/v1alpha1\nkind: Component\nmetadata: {name: a}\nspec: {type: none}\n")
@@ -119,8 +118,8 @@ func TestKubeVelaLibraryLayout(t *testing.T) {
 	}
 }
 
-// What is no file, or has no name that a cluster takes, or says nothing for a slip, is found and never waited for.
-func TestVetFindsWhatIsNoDefinition(t *testing.T) {
+// Vet reports special files, invalid names and misspelled fields, and never blocks on a pipe.
+func TestVetInvalidFiles(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "component/Upper/a.cue", good)
 	write(t, dir, "component/slip/a.cue", good+"isHealty: true\nexport: {a: 1}\nhelper: 1\nmessage: \"\\(helper)\"\n")
@@ -148,7 +147,7 @@ func TestVetFindsWhatIsNoDefinition(t *testing.T) {
 	if len(problems) > 6 {
 		t.Errorf("found too much:\n%s", strings.Join(all, "\n"))
 	}
-	// Nobody writes to this one.
+	// This pipe has no writer.
 	fifo := filepath.Join(dir, "fifo")
 	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
 		t.Fatal(err)
@@ -156,12 +155,11 @@ func TestVetFindsWhatIsNoDefinition(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := bench.Render(ctx, Options{Component: fifo, Definitions: dir}); !errors.Is(err, context.Canceled) {
-		t.Errorf("got %v, want that it is given up", err)
+		t.Errorf("got %v, want context.Canceled", err)
 	}
 }
 
-// Input of the wrong type is said in words of the file, not of the program.
-func TestWrongTypesAreSaidInWords(t *testing.T) {
+func TestTypeErrorsOmitGoTypes(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "component/a.cue", good)
 	const head = "apiVersion: core.wheelwright.dev/v1alpha1\nkind: Component\nmetadata: {name: a}\n"
@@ -179,7 +177,7 @@ func TestWrongTypesAreSaidInWords(t *testing.T) {
 	}
 }
 
-// What no parameters can make good is found by rendering with the least of them.
+// Rendering with sample parameters finds errors that no input could avoid.
 func TestVetRenders(t *testing.T) {
 	const object = `value: {apiVersion: "v1", kind: "T"}`
 	for outputs, want := range map[string]string{

@@ -8,95 +8,95 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// outputText is an output as far as its text tells.
-type outputText struct {
-	// name is empty where an expression makes it.
-	name  string
-	place string
-	// conditional is set where it may not be there, or be there more than once.
+// outputSyntax describes an output as far as its syntax reveals.
+type outputSyntax struct {
+	// name is empty if it is computed.
+	name     string
+	position string
+	// conditional is set if the output is inside a comprehension.
 	conditional bool
-	// paths are the names of its statusPaths; nil where it has none or they are not known.
+	// paths holds the names of its statusPaths, or nil if there are none or they are unknown.
 	paths map[string]bool
-	// pathsKnown is false where an expression makes statusPaths.
+	// pathsKnown is false if statusPaths is computed.
 	pathsKnown bool
 }
 
-// outputTexts are the outputs that a definition lists.
-type outputTexts struct {
-	list []outputText
-	// complete is false where there may be others.
+// outputList holds the outputs that a definition declares.
+type outputList struct {
+	list []outputSyntax
+	// complete is false if there may be further outputs.
 	complete bool
 	problems []cue.Problem
 }
 
-// outputsOf reads the list of outputs of a definition in the shape of the KEP.
-func outputsOf(w *written) *outputTexts {
-	texts := &outputTexts{complete: true}
-	for _, form := range w.forms {
+// outputsOf parses the outputs list of a KEP-style definition.
+func outputsOf(src *parsedDefinition) *outputList {
+	outputs := &outputList{complete: true}
+	for _, form := range src.forms {
 		for _, decl := range form.Syntax.Decls {
 			name, field := cue.FieldOf(decl)
 			if _, comprehension := decl.(*ast.Comprehension); comprehension {
-				texts.complete = false
+				outputs.complete = false
 			}
 			if name != "outputs" {
 				continue
 			}
 			list, ok := field.Value.(*ast.ListLit)
 			if !ok {
-				texts.complete = false
+				outputs.complete = false
 				continue
 			}
 			for _, entry := range list.Elts {
-				texts.readEntry(entry, false)
+				outputs.readEntry(entry, false)
 			}
 		}
 	}
-	return texts
+	return outputs
 }
 
-func (t *outputTexts) readEntry(entry ast.Expr, conditional bool) {
+func (l *outputList) readEntry(entry ast.Expr, conditional bool) {
 	switch entry := entry.(type) {
 	case *ast.StructLit:
-		t.readOutput(structureOf(entry), entry, conditional)
+		l.readOutput(structureOf(entry), entry, conditional)
 	case *ast.Comprehension:
 		if value, ok := entry.Value.(*ast.StructLit); ok {
-			t.readEntry(value, true)
+			l.readEntry(value, true)
 			return
 		}
-		t.complete = false
+		l.complete = false
 	default:
-		t.complete = false
+		l.complete = false
 	}
 }
 
-func (t *outputTexts) readOutput(fields structure, entry *ast.StructLit, conditional bool) {
-	output := outputText{place: cue.FormatPosition(entry.Pos()), conditional: conditional, pathsKnown: !fields.open}
+func (l *outputList) readOutput(fields structure, entry *ast.StructLit, conditional bool) {
+	output := outputSyntax{position: cue.FormatPosition(entry.Pos()), conditional: conditional, pathsKnown: !fields.open}
 	switch named := fields.values["name"]; {
 	case len(named) > 0:
 		output.name, _ = cue.LiteralText(named[0])
 	case !fields.open:
-		t.problem(entry, "", `the output has no name: add name: "..."`)
+		l.problem(entry, "", `the output has no name: add name: "..."`)
 	}
 	if output.name == "" {
-		t.complete = false
+		l.complete = false
 	}
 	if values := fields.values["value"]; len(values) > 0 && fields.values["type"] != nil {
 		if typ, literal := fields.literal("type"); literal && typ == cue.OutputTypeComponent {
-			t.checkComponent(output.name, values)
+			l.checkComponent(output.name, values)
 		}
 	} else if len(values) > 0 {
-		t.problems = append(t.problems, checkObject(output.name, values, entry)...)
+		l.problems = append(l.problems, checkObject(output.name, values, entry)...)
 	} else if !fields.open {
-		t.problem(entry, output.name, "the output has no value, the Kubernetes object to apply: add value: {apiVersion: ..., kind: ...}")
+		l.problem(entry, output.name, "the output has no value, the Kubernetes object to apply: add value: {apiVersion: ..., kind: ...}")
 	}
 	for _, paths := range fields.values["statusPaths"] {
-		t.readPaths(&output, paths)
+		l.readPaths(&output, paths)
 	}
-	t.list = append(t.list, output)
+	l.list = append(l.list, output)
 }
 
 // readPaths reads statusPaths, and checks those that are literal.
-func (t *outputTexts) readPaths(output *outputText, paths ast.Expr) {
+func (l *outputList) readPaths(output *outputSyntax, paths ast.Expr) {
 	list, ok := paths.(*ast.ListLit)
 	if !ok {
 		output.pathsKnown = false
@@ -119,32 +119,32 @@ func (t *outputTexts) readPaths(output *outputText, paths ast.Expr) {
 		}
 		switch {
 		case !fields.open && (fields.values["name"] == nil || fields.values["path"] == nil):
-			t.problem(entry, output.name, "each of statusPaths needs a name and a path")
+			l.problem(entry, output.name, "each of statusPaths needs a name and a path")
 		case named && output.paths[name]:
-			t.problem(entry, output.name, fmt.Sprintf("statusPaths has two entries of the name %q", name))
+			l.problem(entry, output.name, fmt.Sprintf("statusPaths has two entries of the name %q", name))
 		case literal:
 			if _, err := cue.ParseStatusPath(name, path); err != nil {
-				t.problem(entry, output.name, err.Error())
+				l.problem(entry, output.name, err.Error())
 			}
 		}
 		output.paths[name] = true
 	}
 }
 
-func (t *outputTexts) problem(node ast.Node, path, message string) {
-	t.problems = append(t.problems, cue.Problem{Position: cue.FormatPosition(node.Pos()), Path: path, Message: message})
+func (l *outputList) problem(node ast.Node, path, message string) {
+	l.problems = append(l.problems, cue.Problem{Position: cue.FormatPosition(node.Pos()), Path: path, Message: message})
 }
 
-// checkObject finds what every Kubernetes object must have, where the text shows that it is not there.
-func checkObject(name string, values []ast.Expr, at ast.Node) []cue.Problem {
-	whole, ok := structureOfAll(values)
+// checkObject reports a missing apiVersion or kind, if the syntax proves it.
+func checkObject(name string, values []ast.Expr, node ast.Node) []cue.Problem {
+	fields, ok := structureOfAll(values)
 	if !ok {
 		return nil
 	}
 	var problems []cue.Problem
 	for _, required := range []string{"apiVersion", "kind"} {
-		if !whole.open && whole.values[required] == nil {
-			problems = append(problems, cue.Problem{Position: cue.FormatPosition(at.Pos()), Path: name,
+		if !fields.open && fields.values[required] == nil {
+			problems = append(problems, cue.Problem{Position: cue.FormatPosition(node.Pos()), Path: name,
 				Message: fmt.Sprintf("the object has no %s", required)})
 		}
 	}

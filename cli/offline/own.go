@@ -12,18 +12,18 @@ type ownFirst struct {
 }
 
 func (o ownFirst) component(typ string) (definition.Definition, error) {
-	for _, one := range o.own.Components {
-		if refersTo(typ, one.Name) {
-			return definition.FromOwn(one), nil
+	for _, def := range o.own.Components {
+		if refersTo(typ, def.Name) {
+			return definition.FromOwn(def), nil
 		}
 	}
 	return o.library.component(typ)
 }
 
 func (o ownFirst) trait(typ string) (definition.Trait, error) {
-	for _, one := range o.own.Traits {
-		if refersTo(typ, one.Name) {
-			return definition.FromOwnTrait(one), nil
+	for _, def := range o.own.Traits {
+		if refersTo(typ, def.Name) {
+			return definition.FromOwnTrait(def), nil
 		}
 	}
 	return o.library.trait(typ)

@@ -16,7 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/render"
 )
 
-// Options of a rendering.
+// Options configures Render.
 type Options struct {
 	// Component is the file of the Component.
 	Component string
@@ -26,11 +26,11 @@ type Options struct {
 	Context string
 	// Namespace is for a Component that has none; empty for "default".
 	Namespace string
-	// KubernetesVersion is that of context.clusterVersion, such as v1.33.0; empty for the default. Context can override it.
+	// KubernetesVersion sets context.clusterVersion, such as v1.33.0; empty for the default. Context can override it.
 	KubernetesVersion string
 }
 
-// Result is what a component renders to.
+// Result is a rendered component.
 type Result struct {
 	*evaluate.Rendering
 
@@ -41,7 +41,7 @@ type Result struct {
 	rules *assessment.Rules
 }
 
-// Work is the input that was rendered.
+// Work returns the input that was rendered.
 func (r *Result) Work() evaluate.Work { return r.work }
 
 // Render renders a Component from files alone.
@@ -80,15 +80,15 @@ func (b *Workbench) RenderComponent(ctx context.Context, component *corev1alpha1
 	return result, err
 }
 
-// maxPasses bounds the length of a chain of outputs of which each reads the one before.
+// maxPasses limits the length of a dependency chain between outputs.
 const maxPasses = 16
 
-// render renders a work whose directives are resolved. What is rendered sees no status, since on a spoke there is none yet; but for
-// outputs that read what is live of others, for which the context stands in as far as it goes.
+// render renders work, whose directives must be resolved. The first pass has no status, as on a spoke. Outputs that
+// read other live objects then get them from the context.
 func (b *Workbench) render(ctx context.Context, definitions library, work evaluate.Work) (*Result, error) {
-	seen := work
-	seen.Context = work.Context.Without("status")
-	rendering, err := b.evaluator.Render(ctx, seen)
+	initial := work
+	initial.Context = work.Context.Without("status")
+	rendering, err := b.evaluator.Render(ctx, initial)
 	if err != nil {
 		return nil, definitions.explain(err)
 	}
@@ -100,7 +100,7 @@ func (b *Workbench) render(ctx context.Context, definitions library, work evalua
 	return result, err
 }
 
-// renderLive renders again over what the context has of outputs that others read, for as long as that makes more of them.
+// renderLive re-renders with the live objects from the context until no more outputs appear.
 func (r *Result) renderLive(ctx context.Context) error {
 	live, err := r.live(ctx, "")
 	if err != nil || r.Reads.None() || len(live) == 0 {
@@ -108,7 +108,7 @@ func (r *Result) renderLive(ctx context.Context) error {
 	}
 	for range maxPasses {
 		work := r.work
-		if work.Context, err = r.judgedContext(live); err != nil {
+		if work.Context, err = r.liveContext(live); err != nil {
 			return err
 		}
 		before := len(r.Objects)
@@ -122,7 +122,7 @@ func (r *Result) renderLive(ctx context.Context) error {
 	return nil
 }
 
-// Waiting says which outputs wait for what is live of others, one in a line.
+// Waiting returns a line for each live value that a pending output needs.
 func (r *Result) Waiting() []string {
 	var lines []string
 	for _, output := range r.Pending {
@@ -133,7 +133,7 @@ func (r *Result) Waiting() []string {
 	return lines
 }
 
-// explain says of a broken definition what it defines, and of all errors where they are in the folder.
+// explain names the invalid definitions in err, and rewrites positions to paths within the folder.
 func (l library) explain(err error) error {
 	var lines []error
 	for _, broken := range evaluate.DefinitionErrors(err) {
@@ -146,7 +146,7 @@ func (l library) explain(err error) error {
 	if len(lines) > 0 {
 		return errors.Join(lines...)
 	}
-	if ofTrait := (*render.Error)(nil); errors.As(err, &ofTrait) {
+	if traitErr := (*render.Error)(nil); errors.As(err, &traitErr) {
 		return l.inFolder(kindTrait, err)
 	}
 	return l.inFolder(kindComponent, err)
@@ -182,7 +182,7 @@ func newWork(definitions definitionSource, component *corev1alpha1.Component, ve
 	return work, nil
 }
 
-// createEvent is the context of the event in which a Component is made for the first time.
+// createEvent returns the context fields of a create change.
 func createEvent(work evaluate.Work) map[string]any {
 	params := json.RawMessage("{}")
 	if len(work.Properties) > 0 {

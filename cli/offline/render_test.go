@@ -65,8 +65,8 @@ func TestStatusOfExamples(t *testing.T) {
 	}
 }
 
-// An error leads to the file in the folder, however the definition lies there.
-func TestPlacesOfErrors(t *testing.T) {
+// Errors point to the file in the folder, for every layout.
+func TestErrorPositions(t *testing.T) {
 	dir := t.TempDir()
 	const wrong = "parameters: {}\noutputs: [{name: \"x\", value: {apiVersion: \"v1\", kind: \"Thing\", n: %s}}]"
 	write(t, dir, "component/folder/template.cue", strings.Replace(wrong, "%s", `1 + "a"`, 1))
@@ -137,8 +137,8 @@ outputs: [{name: "a", value: {apiVersion: "v1", kind: "Thing", of: context.appNa
 	}
 }
 
-// Without a file, a definition reads what it would on a current cluster.
-func TestRenderAsTheAgentDoes(t *testing.T) {
+// Without a context file, a definition sees the same context as on a current cluster.
+func TestRenderDefaultContext(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "component/thing.cue", `
 parameters: {}
@@ -227,7 +227,7 @@ func TestLibrary(t *testing.T) {
 	}
 }
 
-func TestRenderRefuses(t *testing.T) {
+func TestRenderRejectsInvalidInput(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "component/file.cue", `output: {apiVersion: "v1", kind: "Thing"}`)
 	for name, tc := range map[string]struct{ component, want string }{
@@ -245,7 +245,7 @@ func TestRenderRefuses(t *testing.T) {
 	}
 }
 
-// renderText is what a file renders to, or why it does not.
+// renderText returns the first rendered object, or the error message.
 func renderText(t *testing.T, file, definitions string) string {
 	result, err := bench.Render(t.Context(), Options{Component: file, Definitions: definitions})
 	if err != nil {

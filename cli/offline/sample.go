@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// sampleOf makes a value that fits a schema, with no more in it than must be there. It is not ok where the schema says more
-// than a value can be made up for, as by a pattern.
+// sampleOf returns a minimal value that satisfies schema. ok is false for constraints that it cannot satisfy, such as
+// patterns.
 func sampleOf(schema *Schema) (value any, ok bool) {
 	switch {
 	case schema.Const != nil:
@@ -21,8 +21,8 @@ func sampleOf(schema *Schema) (value any, ok bool) {
 	}
 	switch typeName(schema.Type) {
 	case "string":
-		least, _ := strconv.Atoi(schema.MinLength.String())
-		return strings.Repeat("x", max(least, 1)), true
+		lower, _ := strconv.Atoi(schema.MinLength.String())
+		return strings.Repeat("x", max(lower, 1)), true
 	case "integer", "number":
 		return sampleNumber(schema)
 	case "boolean":
@@ -52,17 +52,17 @@ func sampleNumber(schema *Schema) (any, bool) {
 		return nil, false
 	}
 	number := 1.0
-	if least, err := schema.Minimum.Float64(); err == nil {
-		number = max(number, least)
+	if lower, err := schema.Minimum.Float64(); err == nil {
+		number = max(number, lower)
 	}
-	if least, err := schema.ExclusiveMinimum.Float64(); err == nil {
-		number = max(number, least+1)
+	if lower, err := schema.ExclusiveMinimum.Float64(); err == nil {
+		number = max(number, lower+1)
 	}
-	if most, err := schema.Maximum.Float64(); err == nil {
-		number = min(number, most)
+	if upper, err := schema.Maximum.Float64(); err == nil {
+		number = min(number, upper)
 	}
-	if most, err := schema.ExclusiveMaximum.Float64(); err == nil {
-		number = min(number, most-1)
+	if upper, err := schema.ExclusiveMaximum.Float64(); err == nil {
+		number = min(number, upper-1)
 	}
 	return json.Number(strconv.FormatFloat(number, 'f', -1, 64)), true
 }
@@ -76,8 +76,8 @@ func sampleList(schema *Schema) (any, bool) {
 		}
 		list = append(list, value)
 	}
-	least, _ := strconv.Atoi(schema.MinItems.String())
-	for len(list) < least {
+	lower, _ := strconv.Atoi(schema.MinItems.String())
+	for len(list) < lower {
 		if schema.Items == nil {
 			return nil, false
 		}

@@ -9,30 +9,30 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// placedContext lets defaults that read the context be decided.
-const placedContext = `{name: "name", namespace: "namespace", appName: "app", componentName: "component", ...}`
+// sampleContext makes defaults that read the context concrete.
+const sampleContext = `{name: "name", namespace: "namespace", appName: "app", componentName: "component", ...}`
 
-// SchemaOptions say which definition's parameters to describe.
+// SchemaOptions selects the definition to describe.
 type SchemaOptions struct {
 	// Definitions is the folder of definitions.
 	Definitions string
 	// Name of the definition.
 	Name string
-	// Kind is component or trait; empty looks for a component first and for a trait then.
+	// Kind is component or trait. If empty, components are tried first.
 	Kind string
 }
 
-// Parameters are the parameters of a definition, for people and for programs.
+// Parameters describes a definition's parameters as a table and as JSON Schema.
 type Parameters struct {
 	Table string
 	// JSONSchema is indented.
 	JSONSchema string
 }
 
-// ParametersOf describes the parameters of a definition. The error says which definitions there are when there is none of
-// that name, and has a *cue.Error in it when the definition's files cannot be read.
+// ParametersOf describes the parameters of a definition. A not-found error lists the available names, and a parse error
+// wraps a *cue.Error.
 func (b *Workbench) ParametersOf(ctx context.Context, options SchemaOptions) (Parameters, error) {
-	got, err := b.ask(ctx, "definition "+options.Name, question{Schema: &options})
+	got, err := b.callWorker(ctx, "definition "+options.Name, workerRequest{Schema: &options})
 	return got.Parameters, err
 }
 
@@ -42,23 +42,23 @@ func parametersOf(options SchemaOptions) (*Schema, error) {
 		return nil, err
 	}
 	defer done()
-	def, kind, err := definitions.either(options.Kind, options.Name)
+	def, kind, err := definitions.findAnyKind(options.Kind, options.Name)
 	if err != nil {
 		return nil, err
 	}
-	read, err := readWritten(def, kind)
+	src, err := parseDefinition(def, kind)
 	if err != nil {
 		return nil, fmt.Errorf("%s definition %s: %w", kind, options.Name, definitions.inFolder(kind, err))
 	}
-	schema, err := schemaOf(read)
+	schema, err := schemaOf(src)
 	if err != nil {
 		return nil, fmt.Errorf("%s definition %s: %w", kind, options.Name, definitions.inFolder(kind, err))
 	}
 	return schema, nil
 }
 
-// either finds a definition of a kind; without a kind, a component and else a trait.
-func (l library) either(kind, name string) (definition.Trait, string, error) {
+// findAnyKind finds a definition. If kind is empty, it tries components and then traits.
+func (l library) findAnyKind(kind, name string) (definition.Trait, string, error) {
 	switch kind {
 	case kindComponent, kindTrait:
 		found, err := l.find(kind, name)
@@ -83,34 +83,34 @@ func (l library) either(kind, name string) (definition.Trait, string, error) {
 	return trait, kindTrait, nil
 }
 
-// schemaOf describes what a definition declares. It evaluates twice: as written, so that a default is shown as the author
-// put it, and over a context, which decides whether there is one.
-func schemaOf(read *written) (schema *Schema, err error) {
+// schemaOf returns the parameter schema of a definition. It evaluates twice: without a context, to show defaults as
+// written, and with one, to determine which defaults exist.
+func schemaOf(src *parsedDefinition) (schema *Schema, err error) {
 	defer func() {
 		if failure := recover(); failure != nil {
 			err = cue.NewError([]cue.Problem{panicked(failure)})
 		}
 	}()
-	bare, err := read.build("_")
+	bare, err := src.build("_")
 	if err != nil {
 		return nil, err
 	}
-	placed, err := read.build(placedContext)
+	resolved, err := src.build(sampleContext)
 	if err != nil {
 		return nil, err
 	}
-	declared := read.schema(bare)
+	declared := src.schema(bare)
 	if err := declared.Validate(); err != nil {
 		return nil, cue.NewError(cue.ProblemsOf(err))
 	}
-	reader := schemaReader{closed: read.shape == cue.KEP}
-	schema = reader.read(declared, read.schema(placed))
+	reader := schemaReader{closed: src.shape == cue.KEP}
+	schema = reader.read(declared, src.schema(resolved))
 	schema.Dialect = "https://json-schema.org/draft/2020-12/schema"
-	schema.Title = read.definition.Name
+	schema.Title = src.definition.Name
 	return schema, nil
 }
 
-// panicked is the problem of a definition over which the CUE evaluator panics.
+// panicked converts a panic of the CUE evaluator into a problem.
 func panicked(failure any) cue.Problem {
 	return cue.Problem{Message: fmt.Sprintf("the CUE evaluator panicked over this definition: %v; write what is unusual in it in another way", failure)}
 }

@@ -6,32 +6,32 @@ import (
 	"cuelang.org/go/cue/token"
 )
 
-// alternative is one of the values that a disjunction takes.
+// alternative is one branch of a disjunction.
 type alternative struct {
 	expression ast.Expr
-	// preferred is the default.
-	preferred bool
+	// isDefault is set for a branch marked with *.
+	isDefault bool
 }
 
-// alternativesIn takes a disjunction apart. What is none is one alternative.
-func alternativesIn(expression ast.Expr, preferred bool) []alternative {
+// alternativesIn flattens a disjunction. Any other expression is a single alternative.
+func alternativesIn(expression ast.Expr, isDefault bool) []alternative {
 	switch node := expression.(type) {
 	case *ast.ParenExpr:
-		return alternativesIn(node.X, preferred)
+		return alternativesIn(node.X, isDefault)
 	case *ast.UnaryExpr:
 		if node.Op == token.MUL {
 			return alternativesIn(node.X, true)
 		}
 	case *ast.BinaryExpr:
 		if node.Op == token.OR {
-			return append(alternativesIn(node.X, preferred), alternativesIn(node.Y, preferred)...)
+			return append(alternativesIn(node.X, isDefault), alternativesIn(node.Y, isDefault)...)
 		}
 	}
-	return []alternative{{expression: expression, preferred: preferred}}
+	return []alternative{{expression: expression, isDefault: isDefault}}
 }
 
-// expressionOf is a value as CUE spells it once references are followed; nil where it has no such form. A comprehension has
-// none: one that leads back to the value itself would be followed without an end.
+// expressionOf returns the syntax of value with references resolved, or nil. It skips comprehensions, because a
+// self-referential one would recurse forever.
 func expressionOf(value cuelang.Value) ast.Expr {
 	if hasComprehension(value) {
 		return nil
@@ -39,7 +39,7 @@ func expressionOf(value cuelang.Value) ast.Expr {
 	switch node := value.Eval().Syntax(cuelang.Docs(true), cuelang.Optional(true)).(type) {
 	case ast.Expr:
 		return node
-	case *ast.File: // one that imports something
+	case *ast.File: // the value has imports
 		for _, decl := range node.Decls {
 			if embedded, ok := decl.(*ast.EmbedDecl); ok {
 				return embedded.Expr
@@ -52,24 +52,24 @@ func expressionOf(value cuelang.Value) ast.Expr {
 func hasComprehension(value cuelang.Value) bool {
 	found := false
 	ast.Walk(value.Syntax(cuelang.Raw()), func(node ast.Node) bool {
-		_, is := node.(*ast.Comprehension)
-		found = found || is
+		_, ok := node.(*ast.Comprehension)
+		found = found || ok
 		return !found
 	}, nil)
 	return found
 }
 
-// readAlternatives describes a disjunction: the values of one that lists values, and else each alternative. A default that
-// another one takes anyway, as 80 in *80 | int, is none of them.
+// readAlternatives describes a disjunction as an enum or anyOf. It drops a default that another branch subsumes, such
+// as 80 in *80 | int.
 func (r schemaReader) readAlternatives(schema *Schema, value cuelang.Value, alternatives []alternative) {
 	var kept []alternative
 	var values []any
-	for i, one := range alternatives {
-		if one.preferred && covered(value.Context(), one, alternatives, i) {
+	for i, alt := range alternatives {
+		if alt.isDefault && subsumed(value.Context(), alt, alternatives, i) {
 			continue
 		}
-		kept = append(kept, one)
-		if encoded := constant(one.expression); encoded != nil {
+		kept = append(kept, alt)
+		if encoded := constant(alt.expression); encoded != nil {
 			values = append(values, encoded)
 		}
 	}
@@ -77,12 +77,12 @@ func (r schemaReader) readAlternatives(schema *Schema, value cuelang.Value, alte
 	case len(values) == len(kept) && len(values) > 1:
 		schema.Enum = values
 	case len(kept) == 1:
-		one := r.readExpression(value.Context(), kept[0].expression)
-		one.Description = schema.Description
-		*schema = *one
+		alt := r.readExpression(value.Context(), kept[0].expression)
+		alt.Description = schema.Description
+		*schema = *alt
 	default:
-		for _, one := range kept {
-			schema.AnyOf = append(schema.AnyOf, r.readExpression(value.Context(), one.expression))
+		for _, alt := range kept {
+			schema.AnyOf = append(schema.AnyOf, r.readExpression(value.Context(), alt.expression))
 		}
 	}
 }
@@ -98,28 +98,28 @@ func (r schemaReader) readExpression(context *cuelang.Context, expression ast.Ex
 	return r.read(built, built)
 }
 
-// buildAlone builds an expression in a field, since the CUE evaluator breaks down over some that stand by themselves.
+// buildAlone builds an expression inside a field, because the CUE evaluator panics on some top-level expressions.
 func buildAlone(context *cuelang.Context, expression ast.Expr) cuelang.Value {
 	const field = "it"
-	whole := context.BuildExpr(ast.NewStruct(ast.NewIdent(field), expression))
-	return whole.LookupPath(cuelang.ParsePath(field))
+	root := context.BuildExpr(ast.NewStruct(ast.NewIdent(field), expression))
+	return root.LookupPath(cuelang.ParsePath(field))
 }
 
-// covered tells whether one of the others takes all that an alternative does.
-func covered(context *cuelang.Context, one alternative, alternatives []alternative, at int) bool {
-	value := buildAlone(context, one.expression)
+// subsumed reports whether another alternative accepts every value of alt.
+func subsumed(context *cuelang.Context, alt alternative, alternatives []alternative, index int) bool {
+	value := buildAlone(context, alt.expression)
 	for i, other := range alternatives {
-		if i == at || other.preferred && i > at {
+		if i == index || other.isDefault && i > index {
 			continue
 		}
-		taker := buildAlone(context, other.expression)
-		if taker.Err() != nil { // it calls a function of a package, whose import is not here
-			if constant(one.expression) != nil && constant(other.expression) == nil {
+		candidate := buildAlone(context, other.expression)
+		if candidate.Err() != nil { // it uses a package that is not imported here
+			if constant(alt.expression) != nil && constant(other.expression) == nil {
 				return true
 			}
 			continue
 		}
-		if taker.Subsume(value, cuelang.Raw()) == nil {
+		if candidate.Subsume(value, cuelang.Raw()) == nil {
 			return true
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// constrain adds what an expression without alternatives asks of a value.
+// constrain adds the constraints of an expression without disjunctions to schema.
 func constrain(schema *Schema, expression ast.Expr) {
 	switch node := expression.(type) {
 	case *ast.ParenExpr:
@@ -33,7 +33,7 @@ func constrain(schema *Schema, expression ast.Expr) {
 	}
 }
 
-// constrainBy reads a comparison, and a number with a sign.
+// constrainBy handles comparisons and signed numbers.
 func constrainBy(schema *Schema, node *ast.UnaryExpr) {
 	operand := constant(node.X)
 	switch node.Op {
@@ -75,9 +75,9 @@ func constrainByCall(schema *Schema, call *ast.CallExpr) {
 	schema.Comment = cue.Spell(call)
 }
 
-// constrainBySize gives the bounds that CUE folds into a type: it makes uint16 & >=1 of int & >=1 & <=65535.
+// constrainBySize restores bounds that CUE folds into a type: int & >=1 & <=65535 becomes uint16 & >=1.
 func constrainBySize(schema *Schema, name string) {
-	// A comparison beside it is closer, and comes later or came before.
+	// An explicit comparison is tighter, and wins in either order.
 	if size, ok := cue.SizedInts[name]; ok {
 		if schema.Minimum == "" && schema.ExclusiveMinimum == "" {
 			schema.Minimum = json.Number(size.Least)
@@ -88,7 +88,7 @@ func constrainBySize(schema *Schema, name string) {
 	}
 }
 
-// constant is a literal as JSON, or nil for what is none.
+// constant returns a literal as JSON, or nil for any other expression.
 func constant(expression ast.Expr) json.RawMessage {
 	switch node := expression.(type) {
 	case *ast.ParenExpr:
@@ -115,7 +115,7 @@ func constant(expression ast.Expr) json.RawMessage {
 	return nil
 }
 
-// plainNumber is a number, true, false or null as JSON spells it.
+// plainNumber returns a number, boolean or null literal as JSON.
 func plainNumber(node *ast.BasicLit) json.RawMessage {
 	if json.Valid([]byte(node.Value)) {
 		return json.RawMessage(node.Value)

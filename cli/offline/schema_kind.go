@@ -6,7 +6,7 @@ import (
 	cuelang "cuelang.org/go/cue"
 )
 
-// jsonTypes are the types of JSON Schema that make up a kind, in the order in which people list them.
+// jsonTypes maps CUE kinds to JSON Schema types, in conventional order.
 func jsonTypes() []jsonType {
 	return []jsonType{
 		{cuelang.NullKind, "null"}, {cuelang.BoolKind, "boolean"}, {cuelang.NumberKind, "number"}, {cuelang.FloatKind, "number"},
@@ -20,7 +20,7 @@ type jsonType struct {
 	name string
 }
 
-// typeOf names a kind as JSON Schema does: nil for any, a string for one, and else a list.
+// typeOf returns the JSON Schema type of kind: nil for any, a string for a single type, and otherwise a list.
 func typeOf(kind cuelang.Kind) any {
 	if kind == cuelang.TopKind {
 		return nil
@@ -28,7 +28,7 @@ func typeOf(kind cuelang.Kind) any {
 	var names []string
 	for _, known := range jsonTypes() {
 		if kind&known.kind == known.kind {
-			if !slices.Contains(names, known.name) { // bytes travel as text
+			if !slices.Contains(names, known.name) { // bytes are strings too
 				names = append(names, known.name)
 			}
 			kind &^= known.kind

@@ -9,8 +9,8 @@ import (
 	"text/tabwriter"
 )
 
-// Print writes the parameters as a table, nested ones under their path: a.b for a field, a[] for what a list holds and a.*
-// for what a map holds. Of parameters that have more than one form, each has a table of its own.
+// Print writes the parameters as a table. Nested paths are a.b for fields, a[] for list items and a.* for map values.
+// Each top-level alternative gets its own table.
 func (s *Schema) Print(out io.Writer) error {
 	forms := s.forms()
 	if forms == nil {
@@ -33,7 +33,7 @@ func (s *Schema) Print(out io.Writer) error {
 
 func (s *Schema) printTable(out io.Writer) error {
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
-	if _, others := s.AdditionalProperties.(*Schema); !s.hasParts() && !others {
+	if _, others := s.AdditionalProperties.(*Schema); !s.hasFields() && !others {
 		_, err := fmt.Fprintf(out, "%s has no parameters.\n", s.Title)
 		return err
 	}
@@ -42,16 +42,16 @@ func (s *Schema) printTable(out io.Writer) error {
 	return table.Flush()
 }
 
-// printFields writes a row for each field, and needed for those that must be there.
-func (s *Schema) printFields(table io.Writer, prefix, needed string) {
+// printFields writes a row per field. requiredText is the REQUIRED cell of required fields.
+func (s *Schema) printFields(table io.Writer, prefix, requiredText string) {
 	for _, name := range s.order {
 		required := "no"
 		if slices.Contains(s.Required, name) {
-			required = needed
+			required = requiredText
 		}
 		s.Properties[name].printRow(table, prefix+name, required)
 	}
-	if rest, ok := s.AdditionalProperties.(*Schema); ok && (prefix == "" || rest.hasParts()) {
+	if rest, ok := s.AdditionalProperties.(*Schema); ok && (prefix == "" || rest.hasFields()) {
 		rest.printRow(table, prefix+"*", "no")
 	}
 }
@@ -59,27 +59,27 @@ func (s *Schema) printFields(table io.Writer, prefix, needed string) {
 func (s *Schema) printRow(table io.Writer, path, required string) {
 	row := []string{path, s.typeText(), required, cmp.Or(s.defaultText, "-"), cmp.Or(s.constraint(), "-"), cmp.Or(s.Description, "-")}
 	fmt.Fprintln(table, strings.Join(row, "\t"))
-	s.printParts(table, path+".")
+	s.printChildren(table, path+".")
 	if s.Items != nil {
-		s.Items.printParts(table, path+"[].")
+		s.Items.printChildren(table, path+"[].")
 	}
 }
 
-// printParts writes what there is to say below a row.
-func (s *Schema) printParts(table io.Writer, prefix string) {
+// printChildren writes the nested fields of a row.
+func (s *Schema) printChildren(table io.Writer, prefix string) {
 	s.printFields(table, prefix, "yes")
 	for i, form := range s.forms() {
 		form.printFields(table, prefix, fmt.Sprintf("in form %d", i+1))
 	}
 }
 
-// forms are the alternatives, where any of them has fields; nil where there are none.
+// forms returns the alternatives if any of them has fields, and otherwise nil.
 func (s *Schema) forms() []*Schema {
-	if slices.ContainsFunc(s.AnyOf, (*Schema).hasParts) {
+	if slices.ContainsFunc(s.AnyOf, (*Schema).hasFields) {
 		return s.AnyOf
 	}
 	return nil
 }
 
-// hasParts tells whether there is more to say than a type.
-func (s *Schema) hasParts() bool { return len(s.order) > 0 }
+// hasFields reports whether the schema declares properties.
+func (s *Schema) hasFields() bool { return len(s.order) > 0 }

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// manyParameters are parameters of every kind, in the shape of the KEP.
+// manyParameters is a KEP-style definition with parameters of every kind.
 const manyParameters = `
 import "strings"
 
@@ -99,7 +99,7 @@ template: {
 	}
 }
 
-// printed is a table with its columns joined by bars.
+// printed returns the table with its columns joined by "|".
 func printed(t *testing.T, schema *Schema) []string {
 	t.Helper()
 	var text strings.Builder
@@ -164,7 +164,7 @@ func TestJSONSchema(t *testing.T) {
 	}
 }
 
-func TestSchemaRefuses(t *testing.T) {
+func TestSchemaErrors(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "component/broken.cue", "parameters: {a: b}\noutputs: []")
 	write(t, dir, "component/conflict.cue", "parameters: {a: int, a: string}\noutputs: []")

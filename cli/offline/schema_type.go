@@ -2,12 +2,12 @@ package offline
 
 import "encoding/json"
 
-// Schema is a JSON Schema of draft 2020-12, of which it has what parameters need.
+// Schema is the subset of JSON Schema 2020-12 that parameters need.
 type Schema struct {
 	Dialect     string `json:"$schema,omitempty"`
 	Title       string `json:"title,omitempty"`
 	Description string `json:"description,omitempty"`
-	// Type is a string, or a list of strings where there are several; nil for any.
+	// Type is a string, a list of strings, or nil for any type.
 	Type    any   `json:"type,omitempty"`
 	Default any   `json:"default,omitempty"`
 	Const   any   `json:"const,omitempty"`
@@ -26,18 +26,18 @@ type Schema struct {
 
 	Properties map[string]*Schema `json:"properties,omitempty"`
 	Required   []string           `json:"required,omitempty"`
-	// AdditionalProperties is a *Schema, or false where nothing else is taken; nil for anything.
+	// AdditionalProperties is a *Schema, false to reject other fields, or nil to allow any.
 	AdditionalProperties any       `json:"additionalProperties,omitempty"`
 	Items                *Schema   `json:"items,omitempty"`
 	PrefixItems          []*Schema `json:"prefixItems,omitempty"`
 	Not                  *Schema   `json:"not,omitempty"`
 	AnyOf                []*Schema `json:"anyOf,omitempty"`
 	AllOf                []*Schema `json:"allOf,omitempty"`
-	// Comment is CUE that JSON Schema has no words for.
+	// Comment holds a CUE constraint that JSON Schema cannot express.
 	Comment string `json:"$comment,omitempty"`
 
-	// order has the names of Properties as the definition lists them.
+	// order lists the keys of Properties in declaration order.
 	order []string
-	// defaultText is a default as the definition spells it: one that depends on the context is no JSON.
+	// defaultText is the default for display. One that depends on the context is CUE, not JSON.
 	defaultText string
 }

@@ -15,7 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// snapshot finds the definitions that a Component carries.
+// snapshot is a definitionSource backed by a Component's definition snapshot.
 type snapshot struct {
 	*corev1alpha1.DefinitionSnapshot
 }
@@ -25,17 +25,17 @@ func (s snapshot) component(string) (definition.Definition, error) {
 }
 
 func (s snapshot) trait(typ string) (definition.Trait, error) {
-	for _, one := range s.Traits {
-		if one.Type == typ {
-			return definition.FromTraitSnapshot(one), nil
+	for _, trait := range s.Traits {
+		if trait.Type == typ {
+			return definition.FromTraitSnapshot(trait), nil
 		}
 	}
 	return definition.Trait{}, fmt.Errorf("the Component carries no definition of trait %s", typ)
 }
 
-// Compare renders a Component with the definitions that it carries, before and after, and gives the difference of the objects line by line.
-// The file has values for the context, as that of Render; its name may be empty. Where the Component cannot be rendered without its
-// cluster, the difference is that of the definitions, and the error says why.
+// Compare renders two Components from their definition snapshots, and returns a line diff of the objects. file
+// optionally has context values, as for Render. If rendering needs the cluster, it returns a diff of the definitions
+// along with the error.
 func (b *Workbench) Compare(ctx context.Context, before, after *corev1alpha1.Component, file string) ([]string, error) {
 	values, err := readMap(ctx, file)
 	if err != nil {
@@ -53,18 +53,18 @@ func (b *Workbench) Compare(ctx context.Context, before, after *corev1alpha1.Com
 			return Difference(strings.Split(first, "\n"), strings.Split(second, "\n")), nil
 		}
 	}
-	was, wrong := yaml.Marshal(before.Spec.DefinitionSnapshot)
-	if wrong != nil {
-		return nil, wrong
+	oldYAML, marshalErr := yaml.Marshal(before.Spec.DefinitionSnapshot)
+	if marshalErr != nil {
+		return nil, marshalErr
 	}
-	is, wrong := yaml.Marshal(after.Spec.DefinitionSnapshot)
-	if wrong != nil {
-		return nil, wrong
+	newYAML, marshalErr := yaml.Marshal(after.Spec.DefinitionSnapshot)
+	if marshalErr != nil {
+		return nil, marshalErr
 	}
-	return Difference(strings.Split(string(was), "\n"), strings.Split(string(is), "\n")), err
+	return Difference(strings.Split(string(oldYAML), "\n"), strings.Split(string(newYAML), "\n")), err
 }
 
-// stepsOf is the source of the workflow steps that a Component carries, which renders no objects.
+// stepsOf returns the source of a Component's step definitions, which the rendered objects do not reflect.
 func stepsOf(component *corev1alpha1.Component) string {
 	var text strings.Builder
 	for _, step := range component.Spec.DefinitionSnapshot.Steps {
@@ -75,7 +75,7 @@ func stepsOf(component *corev1alpha1.Component) string {
 	return text.String()
 }
 
-// objectsOf is the YAML of what a Component renders.
+// objectsOf returns the rendered objects as YAML.
 func (b *Workbench) objectsOf(ctx context.Context, component *corev1alpha1.Component, values map[string]any) (string, error) {
 	work, err := newWork(snapshot{component.Spec.DefinitionSnapshot}, component, "", values)
 	if err != nil {

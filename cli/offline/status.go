@@ -11,19 +11,19 @@ import (
 	"wheelwright.dev/wheelwright/shared/vela"
 )
 
-// Status is what definitions say of live objects.
+// Status is the result of the health checks of a component's definitions.
 type Status struct {
 	IsHealthy bool              `json:"isHealthy"`
 	Message   string            `json:"message"`
 	Details   map[string]string `json:"details,omitempty"`
 	Exports   map[string]any    `json:"exports,omitempty"`
-	// Traits that have an opinion of their own.
+	// Traits lists the traits that have their own health checks.
 	Traits []TraitStatus `json:"traits,omitempty"`
-	// Objects that traits of the phase post add, once the component is healthy.
+	// Objects are added by post-phase traits once the component is healthy.
 	Objects []any `json:"objects,omitempty"`
 }
 
-// TraitStatus is what one trait says of its objects.
+// TraitStatus is the health that one trait reports.
 type TraitStatus struct {
 	Type      string            `json:"type"`
 	IsHealthy bool              `json:"isHealthy"`
@@ -31,20 +31,20 @@ type TraitStatus struct {
 	Details   map[string]string `json:"details,omitempty"`
 }
 
-// Status judges the rendering over live objects from a file; without a file, over the status, output and outputs that the
-// context holds. The file is a map by output name; each entry is a live object or, without a kind, its status. An
-// output's statusPaths are followed in a live object.
+// Status assesses the rendering against live objects from file or, if file is empty, from the context's status, output
+// and outputs. The file maps output names to live objects or, without a kind, their status. statusPaths are resolved
+// against live objects.
 func (r *Result) Status(ctx context.Context, file string) (*Status, error) {
 	live, err := r.live(ctx, file)
 	if err != nil {
 		return nil, err
 	}
 	work := r.work
-	if work.Context, err = r.judgedContext(live); err != nil {
+	if work.Context, err = r.liveContext(live); err != nil {
 		return nil, err
 	}
-	if missing := r.missing(work.Context); missing != "" {
-		return &Status{Message: missing}, nil
+	if blocker := r.blocker(work.Context); blocker != "" {
+		return &Status{Message: blocker}, nil
 	}
 	verdict, err := r.assess(ctx, work.Context)
 	if err != nil {
@@ -71,9 +71,9 @@ func (r *Result) Status(ctx context.Context, file string) (*Status, error) {
 	return status, r.addAfter(ctx, status, work)
 }
 
-// missing is why the component is not healthy whatever its definition says, or "": outputs wait, or components among them are
-// not healthy.
-func (r *Result) missing(live cue.Context) string {
+// blocker describes a pending output or unhealthy nested Component, which overrides the definition's health check.
+// Otherwise it returns "".
+func (r *Result) blocker(live cue.Context) string {
 	if waiting := r.Waiting(); len(waiting) > 0 {
 		return strings.Join(waiting, "; ")
 	}
@@ -103,7 +103,7 @@ func (r *Result) addAfter(ctx context.Context, status *Status, work evaluate.Wor
 	return nil
 }
 
-// live gives what is live by output name, from the file or else from the context.
+// live returns the live objects by output name, from the file or else from the context.
 func (r *Result) live(ctx context.Context, file string) (map[string]any, error) {
 	values := r.work.Context.Values
 	if file != "" {
@@ -137,33 +137,33 @@ func copyMap(into map[string]any, from any) {
 	}
 }
 
-// judgedContext puts what is live where definitions look for it.
-func (r *Result) judgedContext(live map[string]any) (cue.Context, error) {
-	judged := r.work.Context.Without("status", "output", "outputs")
-	judged.Status = map[string]map[string]any{}
-	judged.Outputs = map[string]map[string]any{}
+// liveContext returns the context with status and outputs filled from live.
+func (r *Result) liveContext(live map[string]any) (cue.Context, error) {
+	result := r.work.Context.Without("status", "output", "outputs")
+	result.Status = map[string]map[string]any{}
+	result.Outputs = map[string]map[string]any{}
 	for name, entry := range live {
 		if _, ok := entry.(map[string]any); !ok {
 			return cue.Context{}, fmt.Errorf("what is live of output %q must be a map: the object or its status", name)
 		}
 	}
 	for _, object := range r.Objects {
-		entry, given := live[object.Name].(map[string]any)
-		if !given {
-			entry, given = live[object.Declared].(map[string]any)
+		entry, found := live[object.Name].(map[string]any)
+		if !found {
+			entry, found = live[object.Declared].(map[string]any)
 		}
-		if !given {
-			judged.Status[object.Name] = map[string]any{}
+		if !found {
+			result.Status[object.Name] = map[string]any{}
 			continue
 		}
-		judged.Status[object.Name], judged.Outputs[object.Name] = seen(object, entry)
+		result.Status[object.Name], result.Outputs[object.Name] = statusAndObject(object, entry)
 	}
-	return judged, nil
+	return result, nil
 }
 
-// seen gives the values for context.status, and the live object. An entry without a kind is a part of the object where it has a
-// status, and else the object's status, or the values themselves as statusPaths name them.
-func seen(output cue.Output, entry map[string]any) (status, object map[string]any) {
+// statusAndObject returns the values for context.status, and the live object. An entry without a kind is a partial
+// object if it has a status. Otherwise it is the status itself, or the values that statusPaths name.
+func statusAndObject(output cue.Output, entry map[string]any) (status, object map[string]any) {
 	status = map[string]any{}
 	object = entry
 	if _, part := entry["status"].(map[string]any); part && entry["kind"] == nil {

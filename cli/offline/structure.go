@@ -6,31 +6,31 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// structure is a struct as its text shows it.
+// structure holds the fields that are visible in a struct literal.
 type structure struct {
-	// values by label; a label that is written twice has two.
+	// values is keyed by label. A repeated label has several values.
 	values map[string][]ast.Expr
-	// open is set where there may be other fields: embedded ones, conditional ones, or such with names that are not literal.
+	// open is set if there may be other fields: embedded, conditional or with computed names.
 	open bool
 }
 
 func structureOf(lit *ast.StructLit) structure {
-	read := structure{values: map[string][]ast.Expr{}}
-	read.add(lit)
-	return read
+	fields := structure{values: map[string][]ast.Expr{}}
+	fields.add(lit)
+	return fields
 }
 
-// structureOfAll has the fields of all values. It is not ok where one is no struct.
-func structureOfAll(values []ast.Expr) (whole structure, ok bool) {
-	whole.values = map[string][]ast.Expr{}
+// structureOfAll merges the fields of values. ok is false unless all are struct literals.
+func structureOfAll(values []ast.Expr) (merged structure, ok bool) {
+	merged.values = map[string][]ast.Expr{}
 	for _, value := range values {
 		lit, ok := value.(*ast.StructLit)
 		if !ok {
 			return structure{}, false
 		}
-		whole.add(lit)
+		merged.add(lit)
 	}
-	return whole, true
+	return merged, true
 }
 
 func (s *structure) add(lit *ast.StructLit) {
@@ -50,7 +50,7 @@ func (s *structure) add(lit *ast.StructLit) {
 	}
 }
 
-// literal is a value that is written as a literal string.
+// literal returns the value of a field that is a single string literal.
 func (s *structure) literal(name string) (string, bool) {
 	if len(s.values[name]) != 1 {
 		return "", false

@@ -15,27 +15,26 @@ import (
 	"wheelwright.dev/wheelwright/shared/render"
 )
 
-// Vet finds everything in a folder of definitions that would fail later, in the order of its places, which are files
-// within the folder with line and column; and the number of definitions that it looked at. The error is about the folder
-// itself.
+// Vet checks a folder of definitions. It returns the problems, sorted by file, line and column, and the number of
+// definitions checked. It returns an error only for the folder itself.
 func (b *Workbench) Vet(ctx context.Context, dir string) ([]cue.Problem, int, error) {
 	vetter, problems, err := readFolder(dir)
 	if err != nil {
 		return nil, 0, err
 	}
-	found, err := b.lookAt(ctx, vetter, question{Definitions: dir})
-	return problemsOf(cue.NewError(append(problems, found...))), len(vetter.read), err
+	found, err := b.vetEach(ctx, vetter, workerRequest{Definitions: dir})
+	return problemsOf(cue.NewError(append(problems, found...))), len(vetter.definitions), err
 }
 
-// lookAt asks the same of each definition of a folder.
-func (b *Workbench) lookAt(ctx context.Context, folder *vetter, asked question) ([]cue.Problem, error) {
-	asked.Look = b.looks.Add(1)
+// vetEach sends req to a worker for each definition in the folder.
+func (b *Workbench) vetEach(ctx context.Context, folder *vetter, req workerRequest) ([]cue.Problem, error) {
+	req.Look = b.scans.Add(1)
 	var problems []cue.Problem
-	for i, one := range folder.read {
-		asked.Number = i + 1
-		got, err := b.ask(ctx, one.place.kind+" definition "+one.place.name, asked)
-		if fault := (*cue.Error)(nil); errors.As(err, &fault) {
-			problems = append(problems, one.place.inFolder(fault.Problems)...)
+	for i, def := range folder.definitions {
+		req.Number = i + 1
+		got, err := b.callWorker(ctx, def.location.kind+" definition "+def.location.name, req)
+		if cueErr := (*cue.Error)(nil); errors.As(err, &cueErr) {
+			problems = append(problems, def.location.inFolder(cueErr.Problems)...)
 			continue
 		}
 		if err != nil {
@@ -46,19 +45,19 @@ func (b *Workbench) lookAt(ctx context.Context, folder *vetter, asked question) 
 	return problems, nil
 }
 
-// vetter looks at the definitions of one folder.
+// vetter checks the definitions of one folder.
 type vetter struct {
 	compiler *render.Compiler
-	// read are all definitions of the folder: one may be read by another.
-	read []vetted
+	// definitions holds the whole folder, because some checks span definitions.
+	definitions []vetTarget
 }
 
-type vetted struct {
-	place place
-	*written
+type vetTarget struct {
+	location location
+	*parsedDefinition
 }
 
-// readFolder reads all definitions in a folder, and finds what is wrong with them as text.
+// readFolder parses all definitions in a folder, and returns their syntax problems.
 func readFolder(dir string) (*vetter, []cue.Problem, error) {
 	folder, err := os.OpenRoot(dir)
 	if err != nil {
@@ -66,51 +65,50 @@ func readFolder(dir string) (*vetter, []cue.Problem, error) {
 	}
 	defer folder.Close()
 	definitions := newLibrary(folder.FS())
-	places, problems, err := definitions.inventory()
+	locations, problems, err := definitions.inventory()
 	if err != nil {
 		return nil, nil, err
 	}
 	vetter := &vetter{compiler: render.NewCompiler()}
-	for _, found := range places {
-		read, err := found.read(definitions)
+	for _, loc := range locations {
+		src, err := loc.read(definitions)
 		if err != nil {
-			problems = append(problems, found.inFolder(problemsOf(err))...)
+			problems = append(problems, loc.inFolder(problemsOf(err))...)
 			continue
 		}
-		vetter.read = append(vetter.read, vetted{place: found, written: read})
+		vetter.definitions = append(vetter.definitions, vetTarget{location: loc, parsedDefinition: src})
 	}
 	return vetter, problems, nil
 }
 
-// vet finds what is wrong with one definition. That the CUE evaluator breaks down over it is wrong too.
-func (v *vetter) vet(one vetted) (problems []cue.Problem) {
-	if one.place.kind == kindStep {
-		return steptype.CheckImports(one.forms)
+// vet returns the problems of one definition, including a panic of the CUE evaluator.
+func (v *vetter) vet(def vetTarget) (problems []cue.Problem) {
+	if def.location.kind == kindStep {
+		return steptype.CheckImports(def.forms)
 	}
 	defer func() {
 		if failure := recover(); failure != nil {
 			problems = append(problems, panicked(failure))
 		}
 	}()
-	root, built, problems := v.evaluate(one)
-	problems = append(problems, checkFields(one.written)...)
-	problems = append(problems, checkOutputs(one.written)...)
+	root, built, problems := v.evaluate(def)
+	problems = append(problems, checkFields(def.parsedDefinition)...)
+	problems = append(problems, checkOutputs(def.parsedDefinition)...)
 	if !built {
 		return problems
 	}
-	problems = append(problems, v.checkParameters(one, root)...)
-	problems = append(problems, v.checkStatus(one)...)
+	problems = append(problems, v.checkParameters(def, root)...)
+	problems = append(problems, v.checkStatus(def)...)
 	if len(problems) > 0 {
 		return problems
 	}
-	return v.checkRendering(one)
+	return v.checkRendering(def)
 }
 
-// evaluate finds what keeps a definition from rendering, whatever it is given. Without it nothing more is known of values:
-// built is then false.
-func (v *vetter) evaluate(one vetted) (root cuelang.Value, built bool, problems []cue.Problem) {
-	problems = problemsOf(v.compile(one))
-	root, err := one.build("_")
+// evaluate returns the problems that prevent rendering for any input. If built is false, root is unusable.
+func (v *vetter) evaluate(def vetTarget) (root cuelang.Value, built bool, problems []cue.Problem) {
+	problems = problemsOf(v.compile(def))
+	root, err := def.build("_")
 	switch {
 	case err != nil && len(problems) == 0:
 		return root, false, problemsOf(err)
@@ -122,12 +120,12 @@ func (v *vetter) evaluate(one vetted) (root cuelang.Value, built bool, problems 
 	return root, true, problems
 }
 
-// conflictsIn finds values that are in conflict before anything is given. Left out is what fails for a default only, such as
-// an empty list, and is well once a parameter is given.
+// conflictsIn returns the conflicts that exist without any input. It omits errors that only a default causes, such as
+// indexing an empty list.
 func conflictsIn(root cuelang.Value) []cue.Problem {
 	return slices.DeleteFunc(cue.ProblemsOf(root.Validate()), func(problem cue.Problem) bool {
-		for _, passing := range []string{"division by zero", "error in call to", "index out of range"} {
-			if strings.Contains(problem.Message, passing) {
+		for _, ignored := range []string{"division by zero", "error in call to", "index out of range"} {
+			if strings.Contains(problem.Message, ignored) {
 				return true
 			}
 		}
@@ -135,11 +133,11 @@ func conflictsIn(root cuelang.Value) []cue.Problem {
 	})
 }
 
-func (v *vetter) compile(one vetted) error {
-	if one.place.kind == kindTrait {
-		_, err := v.compiler.Trait(one.definition)
+func (v *vetter) compile(def vetTarget) error {
+	if def.location.kind == kindTrait {
+		_, err := v.compiler.Trait(def.definition)
 		return err
 	}
-	_, err := v.compiler.Component(one.definition.Definition)
+	_, err := v.compiler.Component(def.definition.Definition)
 	return err
 }

@@ -7,39 +7,39 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// checkComponent finds what no component that is an output can have, and what each must.
-func (t *outputTexts) checkComponent(name string, values []ast.Expr) {
-	whole, ok := structureOfAll(values)
+// checkComponent reports unknown, duplicate and missing fields of a component output.
+func (l *outputList) checkComponent(name string, values []ast.Expr) {
+	fields, ok := structureOfAll(values)
 	if !ok {
 		return
 	}
-	given := map[string]string{}
-	for _, field := range sortedNames(whole.values) {
-		at := whole.values[field][0]
-		switch into, known := cue.ComponentFields[field]; {
+	spelling := map[string]string{}
+	for _, field := range sortedNames(fields.values) {
+		node := fields.values[field][0]
+		switch canonical, known := cue.ComponentFields[field]; {
 		case !known:
-			t.problem(at, name, cue.UnknownField(field, cue.ComponentFields, cue.ComponentForm))
-		case given[into] != "":
-			t.problem(at, name, field+" says the same as "+given[into]+": keep one of them")
+			l.problem(node, name, cue.UnknownField(field, cue.ComponentFields, cue.ComponentForm))
+		case spelling[canonical] != "":
+			l.problem(node, name, field+" says the same as "+spelling[canonical]+": keep one of them")
 		default:
-			given[into] = field
+			spelling[canonical] = field
 		}
 	}
-	switch typ, literal := whole.literal(given["type"]); {
-	case given["type"] == "" && !whole.open:
-		t.problem(values[0], name, "a component needs a type, the name of its definition")
+	switch typ, literal := fields.literal(spelling["type"]); {
+	case spelling["type"] == "" && !fields.open:
+		l.problem(values[0], name, "a component needs a type, the name of its definition")
 	case literal:
 		if _, err := definition.ParseReference(typ); err != nil {
-			t.problem(whole.values[given["type"]][0], name, err.Error())
+			l.problem(fields.values[spelling["type"]][0], name, err.Error())
 		}
 	}
 }
 
-// checkCircle finds outputs of which none can be rendered first, since each needs what is live of another.
-func checkCircle(w *written) []cue.Problem {
-	references := cue.NewReferences(w.forms)
-	reads, places := map[string][]string{}, map[string]string{}
-	for _, form := range w.forms {
+// checkCycle reports outputs that depend on each other's live objects.
+func checkCycle(src *parsedDefinition) []cue.Problem {
+	references := cue.NewReferences(src.forms)
+	reads, positions := map[string][]string{}, map[string]string{}
+	for _, form := range src.forms {
 		for _, decl := range form.Syntax.Decls {
 			name, field := cue.FieldOf(decl)
 			if name != "outputs" {
@@ -51,18 +51,18 @@ func checkCircle(w *written) []cue.Problem {
 			}
 			for _, entry := range list.Elts {
 				name := cue.NameOfEntry(entry)
-				places[name] = cue.FormatPosition(entry.Pos())
-				for _, seen := range references.In(entry) {
-					if name != "" && seen.Output != "" && !seen.Optional {
-						reads[name] = append(reads[name], seen.Output)
+				positions[name] = cue.FormatPosition(entry.Pos())
+				for _, ref := range references.In(entry) {
+					if name != "" && ref.Output != "" && !ref.Optional {
+						reads[name] = append(reads[name], ref.Output)
 					}
 				}
 			}
 		}
 	}
-	circle := cue.FindCircle(reads)
-	if circle == nil {
+	cycle := cue.FindCircle(reads)
+	if cycle == nil {
 		return nil
 	}
-	return []cue.Problem{{Position: places[circle[0]], Path: circle[0], Message: cue.CircleMessage(circle)}}
+	return []cue.Problem{{Position: positions[cycle[0]], Path: cycle[0], Message: cue.CircleMessage(cycle)}}
 }

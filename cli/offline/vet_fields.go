@@ -10,8 +10,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// said are the fields at the top of a definition that mean something, by its kind.
-var said = map[string][]string{
+// knownFields lists the meaningful top-level fields by definition kind.
+var knownFields = map[string][]string{
 	kindComponent: {
 		"parameters", "parameter", "outputs", "output", "isHealthy", "message", "exports", "workflow", "status", "errs", "context",
 	},
@@ -20,21 +20,21 @@ var said = map[string][]string{
 	},
 }
 
-// checkFields finds fields that mean nothing where one that is spelt almost alike would. Other fields are the author's own.
-func checkFields(one *written) []cue.Problem {
+// checkFields reports likely misspellings of known fields. Other fields are allowed as helpers.
+func checkFields(src *parsedDefinition) []cue.Problem {
 	var problems []cue.Problem
-	for _, form := range one.forms {
+	for _, form := range src.forms {
 		for _, declaration := range form.Syntax.Decls {
 			field, ok := declaration.(*ast.Field)
 			if !ok {
 				continue
 			}
 			name, isIdentifier, err := ast.LabelName(field.Label)
-			own := isIdentifier && (strings.HasPrefix(name, "_") || strings.HasPrefix(name, "#"))
-			if err != nil || own || slices.Contains(said[one.kind], name) || one.mentions(name) {
+			private := isIdentifier && (strings.HasPrefix(name, "_") || strings.HasPrefix(name, "#"))
+			if err != nil || private || slices.Contains(knownFields[src.kind], name) || src.mentions(name) {
 				continue
 			}
-			if near := cue.Nearest(name, said[one.kind]); near != "" {
+			if near := cue.Nearest(name, knownFields[src.kind]); near != "" {
 				problems = append(problems, cue.Problem{Position: cue.FormatPosition(field.Pos()), Path: name,
 					Message: fmt.Sprintf("%s means nothing here: did you mean %s?", name, near)})
 			}
@@ -43,10 +43,10 @@ func checkFields(one *written) []cue.Problem {
 	return problems
 }
 
-// mentions tells whether a definition refers to a name.
-func (w *written) mentions(name string) bool {
+// mentions reports whether a definition refers to a name.
+func (d *parsedDefinition) mentions(name string) bool {
 	found := false
-	for _, form := range w.forms {
+	for _, form := range d.forms {
 		labels := map[ast.Node]bool{}
 		ast.Walk(form.Syntax, func(node ast.Node) bool {
 			switch node := node.(type) {

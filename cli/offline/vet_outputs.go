@@ -8,32 +8,32 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// checkOutputs finds outputs that cannot be applied, and names that are there twice.
-func checkOutputs(w *written) []cue.Problem {
-	if w.shape == cue.V1 {
-		return checkNamedOutputs(w)
+// checkOutputs reports invalid outputs and duplicate names.
+func checkOutputs(src *parsedDefinition) []cue.Problem {
+	if src.shape == cue.V1 {
+		return checkNamedOutputs(src)
 	}
-	outputs := outputsOf(w)
+	outputs := outputsOf(src)
 	problems := outputs.problems
 	first := map[string]string{}
 	for _, output := range outputs.list {
-		if output.name == "" || output.conditional { // of two conditional ones, one may take the place of the other
+		if output.name == "" || output.conditional { // conditional outputs may be mutually exclusive
 			continue
 		}
-		if there, taken := first[output.name]; taken {
-			problems = append(problems, cue.Problem{Position: output.place, Path: output.name,
-				Message: fmt.Sprintf("an output of this name already exists, at line %s: names must be unique", lineOf(there))})
+		if position, taken := first[output.name]; taken {
+			problems = append(problems, cue.Problem{Position: output.position, Path: output.name,
+				Message: fmt.Sprintf("an output of this name already exists, at line %s: names must be unique", lineOf(position))})
 			continue
 		}
-		first[output.name] = output.place
+		first[output.name] = output.position
 	}
 	return problems
 }
 
-// checkNamedOutputs checks output and outputs of KubeVela's shape.
-func checkNamedOutputs(w *written) []cue.Problem {
+// checkNamedOutputs checks output and outputs of a KubeVela-style definition.
+func checkNamedOutputs(src *parsedDefinition) []cue.Problem {
 	var problems []cue.Problem
-	objects := namedOutputsOf(w)
+	objects := namedOutputsOf(src)
 	for _, name := range sortedNames(objects.values) {
 		values := objects.values[name]
 		if !objects.merged[name] {
@@ -43,18 +43,18 @@ func checkNamedOutputs(w *written) []cue.Problem {
 	return problems
 }
 
-// namedOutputs are the outputs of KubeVela's shape by name, the main one as output.
+// namedOutputs holds the outputs of a KubeVela-style definition by name. The main one is "output".
 type namedOutputs struct {
 	values map[string][]ast.Expr
-	// merged are those with a part under a condition.
+	// merged marks the outputs that have a conditional part.
 	merged map[string]bool
-	// complete is false where there may be others.
+	// complete is false if there may be further outputs.
 	complete bool
 }
 
-func namedOutputsOf(w *written) *namedOutputs {
+func namedOutputsOf(src *parsedDefinition) *namedOutputs {
 	found := &namedOutputs{complete: true, values: map[string][]ast.Expr{}}
-	for _, form := range w.forms {
+	for _, form := range src.forms {
 		found.readDecls(form.Syntax.Decls, false)
 	}
 	return found

@@ -11,49 +11,48 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// checkParameters finds parameters that nothing reads, and readings of parameters that are not declared. It says nothing
-// where the declaration leaves open what there is.
-func (v *vetter) checkParameters(one vetted, root cuelang.Value) []cue.Problem {
-	schema := one.schema(root)
+// checkParameters reports unused parameters, and references to undeclared ones unless the declaration is open.
+func (v *vetter) checkParameters(def vetTarget, root cuelang.Value) []cue.Problem {
+	schema := def.schema(root)
 	if operator, _ := schema.Eval().Expr(); operator == cuelang.OrOp {
 		return nil
 	}
-	texts := one.statusTexts(root)
+	texts := def.statusTexts(root)
 	var problems []cue.Problem
-	if read, all := v.parametersRead(one, texts); !all {
-		problems = unread(one.written, schema, read)
+	if read, all := v.parametersRead(def, texts); !all {
+		problems = unread(def.parsedDefinition, schema, read)
 	}
-	if one.leavesOpen() {
+	if def.hasOpenParameters() {
 		return problems
 	}
-	for _, reading := range one.readsParameters(texts) {
-		if missing, declared := undeclared(schema, reading.Path); missing != "" {
-			problems = append(problems, cue.Problem{Position: cue.FormatPosition(reading.Position), Path: missing,
+	for _, ref := range def.parameterRefs(texts) {
+		if missing, declared := undeclared(schema, ref.Path); missing != "" {
+			problems = append(problems, cue.Problem{Position: cue.FormatPosition(ref.Position), Path: missing,
 				Message: fmt.Sprintf("parameter %q is read and not declared: %s", missing, declaredText(declared))})
 		}
 	}
 	return problems
 }
 
-// parametersRead names the parameters that are read: by the definition, by the declaration itself, and those of a component
-// by any trait of the folder. All is set where they are read as a whole.
-func (v *vetter) parametersRead(one vetted, texts []*ast.File) (read map[string]bool, all bool) {
-	readings := one.readsParameters(texts)
-	if one.kind == kindComponent {
-		for _, other := range v.read {
+// parametersRead returns the parameters that the definition, the declaration itself or, for a component, any trait
+// refers to. all is set if the whole struct is referenced.
+func (v *vetter) parametersRead(def vetTarget, texts []*ast.File) (read map[string]bool, all bool) {
+	refs := def.parameterRefs(texts)
+	if def.kind == kindComponent {
+		for _, other := range v.definitions {
 			if other.kind == kindTrait {
-				readings = append(readings, other.readsOfComponent()...)
+				refs = append(refs, other.componentParameterRefs()...)
 			}
 		}
 	}
 	read = map[string]bool{}
-	for _, reading := range readings {
-		if len(reading.Path) == 0 {
+	for _, ref := range refs {
+		if len(ref.Path) == 0 {
 			return nil, true
 		}
-		read[reading.Path[0]] = true
+		read[ref.Path[0]] = true
 	}
-	for _, decl := range one.declarationsOf() {
+	for _, decl := range def.declarationsOf() {
 		for _, mentioned := range cue.Readings(decl) {
 			read[mentioned.Name] = true
 		}
@@ -61,8 +60,8 @@ func (v *vetter) parametersRead(one vetted, texts []*ast.File) (read map[string]
 	return read, false
 }
 
-// unread are the declared parameters that are not among those that are read.
-func unread(w *written, schema cuelang.Value, read map[string]bool) []cue.Problem {
+// unread reports the declared parameters that are not in read.
+func unread(d *parsedDefinition, schema cuelang.Value, read map[string]bool) []cue.Problem {
 	fields, err := schema.Fields(cuelang.Optional(true))
 	if err != nil {
 		return nil
@@ -73,16 +72,16 @@ func unread(w *written, schema cuelang.Value, read map[string]bool) []cue.Proble
 		if !read[name] {
 			problem := cue.ProblemAt(fields.Value(), fmt.Sprintf("parameter %q is declared and nothing reads it: use it or remove it", name))
 			problem.Path = name
-			problem.Position = w.labelPosition(name, problem.Position)
+			problem.Position = d.labelPosition(name, problem.Position)
 			problems = append(problems, problem)
 		}
 	}
 	return problems
 }
 
-// labelPosition is where a parameter is declared, or else the place that is known.
-func (w *written) labelPosition(name, otherwise string) string {
-	for _, decl := range w.declarationsOf() {
+// labelPosition returns the position of a parameter's declaration, or fallback.
+func (d *parsedDefinition) labelPosition(name, fallback string) string {
+	for _, decl := range d.declarationsOf() {
 		if structure, ok := decl.(*ast.StructLit); ok {
 			for _, inner := range structure.Elts {
 				if label, field := cue.FieldOf(inner); label == name {
@@ -91,10 +90,10 @@ func (w *written) labelPosition(name, otherwise string) string {
 			}
 		}
 	}
-	return otherwise
+	return fallback
 }
 
-// undeclared gives the path of the first step of a reading that a schema does not have, and what it has instead.
+// undeclared returns the shortest prefix of path that schema lacks, and the fields declared at that level.
 func undeclared(schema cuelang.Value, path []string) (missing string, declared []string) {
 	for i, step := range path {
 		if operator, _ := schema.Eval().Expr(); operator == cuelang.OrOp || schema.IncompleteKind() != cuelang.StructKind {

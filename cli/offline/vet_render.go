@@ -9,17 +9,17 @@ import (
 	"wheelwright.dev/wheelwright/shared/render"
 )
 
-// checkRendering renders a component with the least that its parameters ask for, and finds what is wrong with what comes out
-// whatever they are. It says nothing where no such parameters can be made up.
-func (v *vetter) checkRendering(one vetted) []cue.Problem {
-	if one.kind != kindComponent {
+// checkRendering renders a component with minimal sample parameters, and reports problems that do not depend on their
+// values. It does nothing if it cannot generate a sample.
+func (v *vetter) checkRendering(def vetTarget) []cue.Problem {
+	if def.kind != kindComponent {
 		return nil
 	}
-	compiled, err := v.compiler.Component(one.definition.Definition)
+	compiled, err := v.compiler.Component(def.definition.Definition)
 	if err != nil {
-		return nil // said already
+		return nil // already reported
 	}
-	schema, err := schemaOf(one.written)
+	schema, err := schemaOf(def.parsedDefinition)
 	if err != nil {
 		return nil
 	}
@@ -31,7 +31,7 @@ func (v *vetter) checkRendering(one vetted) []cue.Problem {
 	if err != nil {
 		return nil
 	}
-	request := render.Request{Type: one.definition.Name, Component: compiled, Properties: properties, Context: cue.PlaceholderContext()}
+	request := render.Request{Type: def.definition.Name, Component: compiled, Properties: properties, Context: cue.PlaceholderContext()}
 	if render.Check(request) != nil {
 		return nil // the sample does not fit
 	}
@@ -39,15 +39,15 @@ func (v *vetter) checkRendering(one vetted) []cue.Problem {
 	if err == nil {
 		_, err = rendering.Judge(request.Context)
 	}
-	return withoutSamples(problemsOf(err))
+	return withoutSampleErrors(problemsOf(err))
 }
 
-// withoutSamples leaves out what may be the made up values' fault: what a function of CUE's library does not take, and what
-// is not decided.
-func withoutSamples(problems []cue.Problem) []cue.Problem {
+// withoutSampleErrors drops problems that the sample values may have caused, such as rejected function arguments and
+// incomplete values.
+func withoutSampleErrors(problems []cue.Problem) []cue.Problem {
 	return slices.DeleteFunc(problems, func(problem cue.Problem) bool {
-		for _, passing := range []string{"error in call to", "division by zero", "index out of range", "undefined field", "incomplete", "non-concrete", "conflicting values", "invalid value", "the object has no "} {
-			if strings.Contains(problem.Message, passing) {
+		for _, ignored := range []string{"error in call to", "division by zero", "index out of range", "undefined field", "incomplete", "non-concrete", "conflicting values", "invalid value", "the object has no "} {
+			if strings.Contains(problem.Message, ignored) {
 				return true
 			}
 		}

@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// good is a definition that has nothing wrong with it; each case says what is put in its place.
+// good is a valid definition that the cases modify.
 const good = `parameters: {image: string, replicas: *1 | int}
 outputs: [{
 	name: "workload"
@@ -42,9 +42,9 @@ func TestVet(t *testing.T) {
 			"component/empty: the folder holds no definition: it has no .cue file that is not a test",
 			`lost.cue: the file holds no definition: move it to component/<name>/ or trait/<name>/, or give it a header, "name": {type: "component"}, and template: {...}`,
 		}},
-		"cases of no definition": {map[string]string{"component/a.cue": good, "component/a.tests/x.yaml": "", "component/b.tests/x.yaml": ""}, []string{
+		"orphaned test cases": {map[string]string{"component/a.cue": good, "component/a.tests/x.yaml": "", "component/b.tests/x.yaml": ""}, []string{
 			"component/b.tests: the cases belong to no definition: there is no component/b.cue beside them"}},
-		"what is well once parameters are given": {map[string]string{"component/a.cue": `import "list"
+		"errors caused only by defaults": {map[string]string{"component/a.cue": `import "list"
 parameters: {
 	names: [...string] & list.MinItems(1)
 	ports: [...{port: int}]
@@ -118,7 +118,7 @@ exports: {a: context.status.workload.address, b: context.status["workload"].read
 			`component/a.cue:8:13: context.status.worklaod: there is no output "worklaod": there are workload`,
 			`component/a.cue:9:14: context.status.workload.address: output "workload" has no statusPath of the name "address": add {name: "address", path: ...} to its statusPaths; there are ready`,
 		}},
-		"status without statusPaths, which is all of it": {map[string]string{"component/a.cue": `outputs: [{name: "a", value: {apiVersion: "v1", kind: "T"}}]
+		"whole status without statusPaths": {map[string]string{"component/a.cue": `outputs: [{name: "a", value: {apiVersion: "v1", kind: "T"}}]
 isHealthy: context.status.a.anything == 1`}, nil},
 		"status that a trait reads": {map[string]string{"component/a.cue": good,
 			"trait/t.cue": "phase: \"post\"\nappliesTo: [\"a\"]\noutputs: [{name: \"t\", value: {apiVersion: \"v1\", kind: \"T\", a: context.status.workload.ip}}]"}, []string{
@@ -141,7 +141,7 @@ outputs: [
 	{name: "app", value: {apiVersion: "v1", kind: "T", host: db.status.exports.host, own: *context.outputs.app.status.own | ""}},
 	if context.status.db.ready {{name: "last", type: "component", value: {definition: "x", parameters: {}}}},
 ]`}, nil},
-		"components that cannot be made": {map[string]string{"component/a.cue": `parameters: {}
+		"invalid component outputs": {map[string]string{"component/a.cue": `parameters: {}
 outputs: [
 	{name: "a", type: "component", value: {typ: "x", traits: []}},
 	{name: "b", type: "component", value: {type: "x", definition: "y", propertes: {}}},
@@ -157,13 +157,13 @@ outputs: [
 			"component/a.cue:6:2: d: the output has no value, the Kubernetes object to apply: add value: {apiVersion: ..., kind: ...}",
 			"component/a.cue:7:58: parameters: within parameters: {...} the name parameters means that field itself: write context.parameters, or properties: {...}",
 		}},
-		"a circle of outputs": {map[string]string{"component/a.cue": `_of: context.status.a.x
+		"output cycle": {map[string]string{"component/a.cue": `_of: context.status.a.x
 outputs: [
 	{name: "a", value: {apiVersion: "v1", kind: "T", metadata: name: "a", x: context.outputs.b.x}},
 	{name: "b", value: {apiVersion: "v1", kind: "T", metadata: name: "b", x: _of}},
 ]`}, []string{
 			"component/a.cue:3:2: a: outputs read each other's live objects and none can be rendered first: a reads b reads a"}},
-		"a live object of no output": {map[string]string{"component/a.cue": `outputs: [
+		"reference to unknown output": {map[string]string{"component/a.cue": `outputs: [
 	{name: "db", value: {apiVersion: "v1", kind: "T"}},
 	{name: "app", value: {apiVersion: "v1", kind: "U", x: context.outputs["dbb"].status.x, y: context.status.none.x}},
 ]
@@ -191,7 +191,7 @@ func TestVetExamples(t *testing.T) {
 		}
 	}
 	if _, _, err := bench.Vet(t.Context(), "not-there"); err == nil {
-		t.Error("a folder that is not there is not refused")
+		t.Error("a missing folder was accepted")
 	}
 }
 

@@ -5,16 +5,17 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// Warnings finds what a folder of definitions asks for and does not get, although nothing fails. The error is about the folder itself.
+// Warnings reports settings in a folder of definitions that are accepted but have no effect. It returns an error only
+// for the folder itself.
 func Warnings(dir string) ([]cue.Problem, error) {
 	folder, _, err := readFolder(dir)
 	if err != nil {
 		return nil, err
 	}
 	var warnings []cue.Problem
-	for _, one := range folder.read {
-		if one.kind == kindTrait {
-			warnings = append(warnings, one.place.inFolder(dispatchertrait.Warnings(one.definition.Definition))...)
+	for _, def := range folder.definitions {
+		if def.kind == kindTrait {
+			warnings = append(warnings, def.location.inFolder(dispatchertrait.Warnings(def.definition.Definition))...)
 		}
 	}
 	return warnings, nil

@@ -8,28 +8,30 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// Workbench does what definition authors do without a cluster. Definitions are evaluated in worker processes, as on a spoke: one
-// that never ends is an error here too.
+// Workbench renders, vets and tests definitions without a cluster. As on a spoke, evaluation runs in worker processes,
+// so a runaway definition is an error.
 type Workbench struct {
 	evaluator *evaluate.Evaluator
-	readers   *worker.Pool[question, answer]
-	looks     atomic.Int64
+	readers   *worker.Pool[workerRequest, workerResponse]
+	scans     atomic.Int64
 }
 
-// NewWorkbench makes a Workbench. The program must call ServeIfWorker first thing in main.
+// NewWorkbench returns a Workbench. The program must call ServeIfWorker first thing in main.
 func NewWorkbench(options evaluate.Options) *Workbench {
 	evaluator := evaluate.New(options)
 	options.Kind = kindReader
-	return &Workbench{evaluator: evaluator, readers: worker.NewPool[question, answer](options)}
+	return &Workbench{evaluator: evaluator, readers: worker.NewPool[workerRequest, workerResponse](options)}
 }
 
-// Close ends the worker processes.
+// Close stops the worker processes.
 func (b *Workbench) Close() {
 	b.evaluator.Close()
 	b.readers.Close()
 }
 
-func init() { workers.Register(kindReader, func() { worker.Serve(kindReader, (&answerer{}).answer) }) }
+func init() {
+	workers.Register(kindReader, func() { worker.Serve(kindReader, (&workerHandler{}).handle) })
+}
 
 // ServeIfWorker is evaluate.ServeIfWorker.
 func ServeIfWorker() { evaluate.ServeIfWorker() }

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// typeText is the type in the words of CUE and YAML.
+// typeText returns the type for display, in CUE and YAML terms.
 func (s *Schema) typeText() string {
 	if s.AnyOf != nil {
 		var names []string
@@ -50,28 +50,28 @@ func (s *Schema) nameOf(kind string) string {
 	return kind
 }
 
-// constraint says which values of its type are taken.
+// constraint returns the constraints for display.
 func (s *Schema) constraint() string {
 	var parts []string
 	for _, bound := range []struct {
-		word  string
-		limit json.Number
+		prefix string
+		limit  json.Number
 	}{
 		{"≥ ", s.Minimum}, {"> ", s.ExclusiveMinimum}, {"≤ ", s.Maximum}, {"< ", s.ExclusiveMaximum}, {"multiple of ", s.MultipleOf},
 		{"length ≥ ", s.MinLength}, {"length ≤ ", s.MaxLength}, {"items ≥ ", s.MinItems}, {"items ≤ ", s.MaxItems},
 	} {
 		if bound.limit != "" {
-			parts = append(parts, bound.word+bound.limit.String())
+			parts = append(parts, bound.prefix+bound.limit.String())
 		}
 	}
 	if s.Pattern != "" {
 		parts = append(parts, "matches "+s.Pattern)
 	}
 	if s.Enum != nil {
-		parts = append(parts, "one of "+listed(s.Enum))
+		parts = append(parts, "one of "+joinValues(s.Enum))
 	}
 	if s.Const != nil && s.Type != "null" {
-		parts = append(parts, "always "+listed([]any{s.Const}))
+		parts = append(parts, "always "+joinValues([]any{s.Const}))
 	}
 	if s.Not != nil {
 		parts = append(parts, "not "+cmp.Or(s.Not.negated(), "-"))
@@ -89,40 +89,40 @@ func (s *Schema) constraint() string {
 	return strings.Join(parts, ", ")
 }
 
-// negated is what must not be.
+// negated describes the operand of a not.
 func (s *Schema) negated() string {
 	if s.Const != nil {
-		return listed([]any{s.Const})
+		return joinValues([]any{s.Const})
 	}
 	return s.constraint()
 }
 
-// alternatives says what is asked of those alternatives whose type does not take everything by another one.
+// alternatives describes the constraints of each alternative, unless an unconstrained one has the same type.
 func (s *Schema) alternatives() []string {
-	takesAll := map[string]bool{}
+	unconstrained := map[string]bool{}
 	for _, alternative := range s.AnyOf {
 		if alternative.constraint() == "" {
-			takesAll[alternative.typeText()] = true
+			unconstrained[alternative.typeText()] = true
 		}
 	}
-	var words []string
+	var texts []string
 	for _, alternative := range s.AnyOf {
-		if kind := alternative.typeText(); !takesAll[kind] {
-			words = append(words, kind+" "+alternative.constraint())
+		if kind := alternative.typeText(); !unconstrained[kind] {
+			texts = append(texts, kind+" "+alternative.constraint())
 		}
 	}
-	if len(words) == 0 {
+	if len(texts) == 0 {
 		return nil
 	}
-	return []string{strings.Join(words, " or ")}
+	return []string{strings.Join(texts, " or ")}
 }
 
-func listed(values []any) string {
-	words := make([]string, len(values))
+func joinValues(values []any) string {
+	texts := make([]string, len(values))
 	for i, value := range values {
 		if encoded, ok := value.(json.RawMessage); ok {
-			words[i] = string(encoded)
+			texts[i] = string(encoded)
 		}
 	}
-	return strings.Join(words, ", ")
+	return strings.Join(texts, ", ")
 }
