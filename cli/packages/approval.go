@@ -18,30 +18,30 @@ import (
 // withdrawTimeout bounds the withdrawal, which mostly runs after the command's own deadline.
 const withdrawTimeout = 15 * time.Second
 
-// withdraw takes back an approval whose command has failed, so that the revision is not published later. If the hub was faster, it returns
-// the published revision and no error.
+// withdraw revokes the approval of a failed command, so that the revision is not published later. If the hub has
+// already published it, it returns the revision and no error.
 func (h Hub) withdraw(ctx context.Context, approved *v1alpha1.PackageRevision, failure error) (*v1alpha1.PackageRevision, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), withdrawTimeout)
 	defer cancel()
-	now, isOurs := &v1alpha1.PackageRevision{}, false
+	current, isOurs := &v1alpha1.PackageRevision{}, false
 	err := retry.RetryOnConflict(retry.DefaultBackoff, func() error {
-		now = &v1alpha1.PackageRevision{}
-		if err := h.Client.Get(ctx, client.ObjectKeyFromObject(approved), now); err != nil {
+		current = &v1alpha1.PackageRevision{}
+		if err := h.Client.Get(ctx, client.ObjectKeyFromObject(approved), current); err != nil {
 			return err
 		}
-		isOurs = now.UID == approved.UID && equality.Semantic.DeepEqual(now.Spec.Approval, approved.Spec.Approval)
-		if !isOurs || !approval.IsPending(now) {
+		isOurs = current.UID == approved.UID && equality.Semantic.DeepEqual(current.Spec.Approval, approved.Spec.Approval)
+		if !isOurs || !approval.IsPending(current) {
 			return nil
 		}
-		return approval.Withdraw(ctx, h.Client, now, "")
+		return approval.Withdraw(ctx, h.Client, current, "")
 	})
 	switch {
 	case apierrors.IsNotFound(err), err == nil && !isOurs:
 		return nil, failure
 	case err != nil:
 		return nil, errors.Join(failure, fmt.Errorf("the approval may still publish it: delete PackageRevision %s to prevent that: %w", approved.Name, err))
-	case now.Status.PublishTimestamp != nil:
-		return now, nil
+	case current.Status.PublishTimestamp != nil:
+		return current, nil
 	}
 	return nil, fmt.Errorf("%w; the approval is withdrawn, and the revision stays proposed", failure)
 }

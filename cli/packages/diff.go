@@ -12,8 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/mask"
 )
 
-// Diff returns the differences between two states of a package, as git shows them. It is empty where there are none.
-// The data of Secrets is masked.
+// Diff returns a git-style diff between two states of a package, or "" if they are equal. Secret data is masked.
 func Diff(before, after content.Files) (string, error) {
 	names := maps.Clone(before)
 	if names == nil {
@@ -55,7 +54,7 @@ func Diff(before, after content.Files) (string, error) {
 	return all.String(), nil
 }
 
-// lines splits a text, and says as diff does where its last line has no end.
+// lines splits text, and marks a missing final newline as diff does.
 func lines(text string) []string {
 	if text == "" {
 		return nil

@@ -1,4 +1,3 @@
-// Package packages works on packages in folders, as the hub does on those that it stores, and on those of the hub.
 package packages
 
 import (
@@ -14,7 +13,8 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 )
 
-// Read returns the files in a folder, without those of git and macOS and without the link to the hub. Symbolic links are refused: they can lead out of the package.
+// Read returns the files in a folder, except git and macOS metadata and the hub link file. It rejects symbolic links,
+// which could point outside the package.
 func Read(dir string) (content.Files, error) {
 	files := content.Files{}
 	var executables []string
@@ -75,9 +75,10 @@ func Write(dir string, before, after content.Files) (int, error) {
 	before, after = maps.Clone(before), maps.Clone(after)
 	delete(before, content.ExecutablesFile)
 	delete(after, content.ExecutablesFile)
-	// A file can become a folder, or differ from another one in case only, which some file systems take for the same.
+	// Remove conflicting files first: a file may become a folder, or be renamed only in case on a case-insensitive file
+	// system.
 	for _, name := range before.Paths() {
-		if _, ok := after[name]; ok || !inTheWay(name, after) {
+		if _, ok := after[name]; ok || !conflictsWith(name, after) {
 			continue
 		}
 		if err := remove(dir, name); err != nil {
@@ -90,7 +91,7 @@ func Write(dir string, before, after content.Files) (int, error) {
 		}
 		changed++
 		file := filepath.Join(dir, filepath.FromSlash(name))
-		err := replace(file, after[name])
+		err := writeAtomically(file, after[name])
 		if err == nil && wasExecutable[name] != isExecutable[name] {
 			err = setExecutable(file, isExecutable[name])
 		}
@@ -103,7 +104,7 @@ func Write(dir string, before, after content.Files) (int, error) {
 			continue
 		}
 		changed++
-		if inTheWay(name, after) {
+		if conflictsWith(name, after) {
 			continue
 		}
 		if err := remove(dir, name); err != nil {
@@ -113,7 +114,7 @@ func Write(dir string, before, after content.Files) (int, error) {
 	return changed, nil
 }
 
-// setExecutable lets those execute a file who can read it, or nobody.
+// setExecutable copies the read bits to the execute bits, or clears the execute bits.
 func setExecutable(file string, executable bool) error {
 	info, err := os.Stat(file)
 	if err != nil {
@@ -126,8 +127,8 @@ func setExecutable(file string, executable bool) error {
 	return os.Chmod(file, mode)
 }
 
-// inTheWay reports whether a file that goes keeps one of the others from being written.
-func inTheWay(name string, others content.Files) bool {
+// conflictsWith reports whether a removed file would block writing one of others.
+func conflictsWith(name string, others content.Files) bool {
 	for other := range others {
 		if strings.EqualFold(name, other) || strings.HasPrefix(other, name+"/") || strings.HasPrefix(name, other+"/") {
 			return true
@@ -149,8 +150,8 @@ func remove(dir, name string) error {
 	return nil
 }
 
-// replace writes a file so that it has the old or the new text whenever the program ends.
-func replace(path, text string) error {
+// writeAtomically replaces a file by renaming a temporary one.
+func writeAtomically(path, text string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
@@ -158,16 +159,16 @@ func replace(path, text string) error {
 	if info, err := os.Stat(path); err == nil {
 		mode = info.Mode().Perm()
 	}
-	written, err := os.CreateTemp(filepath.Dir(path), ".wheel-*")
+	temp, err := os.CreateTemp(filepath.Dir(path), ".wheel-*")
 	if err != nil {
 		return err
 	}
-	_, err = written.WriteString(text)
-	if err = errors.Join(err, written.Chmod(mode), written.Close()); err == nil {
-		err = os.Rename(written.Name(), path)
+	_, err = temp.WriteString(text)
+	if err = errors.Join(err, temp.Chmod(mode), temp.Close()); err == nil {
+		err = os.Rename(temp.Name(), path)
 	}
 	if err != nil {
-		return errors.Join(err, os.Remove(written.Name()))
+		return errors.Join(err, os.Remove(temp.Name()))
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-func TestFoldersAreChangedToTheFilesOfAPackage(t *testing.T) {
+func TestWriteSyncsFolder(t *testing.T) {
 	dir := t.TempDir()
 	before := content.Files{"a/b.yaml": "1", "gone": "1", "same": "1"}
 	if _, err := Write(dir, nil, before); err != nil {
@@ -54,7 +54,7 @@ func TestFilesBecomeFolders(t *testing.T) {
 	}
 }
 
-func TestAFolderThatIsNoPackageIsNotReadToItsEnd(t *testing.T) {
+func TestReadRejectsTooManyFiles(t *testing.T) {
 	dir := t.TempDir()
 	for i := range content.MaxFiles + 1 {
 		if err := os.WriteFile(filepath.Join(dir, fmt.Sprint(i)), nil, 0o600); err != nil {
@@ -88,7 +88,7 @@ func TestExecutableBitsAreReadAndWritten(t *testing.T) {
 	}
 }
 
-func TestFilesOfMacOSAreNoPartOfAPackage(t *testing.T) {
+func TestReadIgnoresMacOSMetadata(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := Write(dir, nil, content.Files{"a/.DS_Store": "\x00\x00\x00\x01Bud1", "._a.yaml": "\x00\x05\x16\x07\x00", "._mine": "1"}); err != nil {
 		t.Fatal(err)
@@ -98,7 +98,7 @@ func TestFilesOfMacOSAreNoPartOfAPackage(t *testing.T) {
 	}
 }
 
-func TestAMistakeNamesItsFolder(t *testing.T) {
+func TestSourceErrorNamesFolder(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := Write(dir, nil, content.Files{"Kptfile": "{"}); err != nil {
 		t.Fatal(err)

@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// published returns the published revisions of the package that a revision is of: those with a number, and then the versions, each the newest first.
+// published returns the published revisions of revision's package: numbered ones and then versions, each newest first.
 func (h Hub) published(ctx context.Context, revision *v1alpha1.PackageRevision) ([]v1alpha1.PackageRevision, error) {
 	found := &v1alpha1.PackageRevisionList{}
 	err := fieldlist.List(ctx, h.Client, found, client.MatchingFields{"spec.repository": revision.Spec.Repository, "spec.packageName": revision.Spec.PackageName}, client.InNamespace(h.Namespace))
@@ -68,11 +68,11 @@ func (h Hub) Base(ctx context.Context, revision *v1alpha1.PackageRevision) (*v1a
 	return nil, err
 }
 
-// Entry is one state that a package has or had.
+// Entry is one state in a package's history.
 type Entry struct {
 	// Contents is the name of the PackageRevisionResources.
 	Contents string `json:"contents"`
-	// Change is what made them: a task, push or published.
+	// Change is the cause: a task, push or published.
 	Change string    `json:"change"`
 	By     string    `json:"by,omitempty"`
 	Time   time.Time `json:"time"`
@@ -89,7 +89,7 @@ func (h Hub) Log(ctx context.Context, revision *v1alpha1.PackageRevision) ([]Ent
 		entries = append(entries, Entry{Contents: change.Resources, Change: change.Cause, Time: change.Time.Time})
 	}
 	for _, other := range published {
-		at := cmp.Or(other.Status.PublishTimestamp, &other.CreationTimestamp) // of a version, when the hub found it
+		at := cmp.Or(other.Status.PublishTimestamp, &other.CreationTimestamp) // for a version, the time of discovery
 		entries = append(entries, Entry{Contents: other.Status.Resources, Change: "published", By: other.Status.PublishedBy, Time: at.Time})
 	}
 	return entries, nil

@@ -36,7 +36,7 @@ func (h Hub) Get(ctx context.Context, name string) (*v1alpha1.PackageRevision, e
 	return revision, kinds.PackageRevision.Get(ctx, h.Client, client.ObjectKey{Namespace: h.Namespace, Name: name}, revision)
 }
 
-// Create makes a revision with one task, and waits until the hub has made its contents. A revision that comes to nothing is deleted again.
+// Create creates a revision and waits until the hub has built its contents. On failure, it deletes the revision.
 func (h Hub) Create(ctx context.Context, spec v1alpha1.PackageRevisionSpec) (*v1alpha1.PackageRevision, error) {
 	name := spec.Repository + "." + strings.ReplaceAll(spec.PackageName, "/", ".") + "." + spec.WorkspaceName
 	revision := &v1alpha1.PackageRevision{ObjectMeta: metav1.ObjectMeta{Namespace: h.Namespace, Name: name}, Spec: spec}
@@ -51,20 +51,20 @@ func (h Hub) Create(ctx context.Context, spec v1alpha1.PackageRevisionSpec) (*v1
 		}
 		return nil, fmt.Errorf("creating PackageRevision %s: %w", name, err)
 	}
-	made, err := h.await(ctx, revision)
+	created, err := h.await(ctx, revision)
 	if err != nil {
-		if failed := h.Client.Delete(context.WithoutCancel(ctx), revision); client.IgnoreNotFound(failed) != nil {
-			return nil, errors.Join(err, fmt.Errorf("deleting PackageRevision %s again: %w", name, failed))
+		if deleteErr := h.Client.Delete(context.WithoutCancel(ctx), revision); client.IgnoreNotFound(deleteErr) != nil {
+			return nil, errors.Join(err, fmt.Errorf("deleting PackageRevision %s again: %w", name, deleteErr))
 		}
 		return nil, err
 	}
-	return made, nil
+	return created, nil
 }
 
-// Change changes the spec of a revision, and waits until the hub has acted upon it. An approval that fails is withdrawn.
-func (h Hub) Change(ctx context.Context, revision *v1alpha1.PackageRevision, change func(*v1alpha1.PackageRevisionSpec)) (*v1alpha1.PackageRevision, error) {
+// Change updates the spec of a revision and waits for the hub to process it. A failed approval is withdrawn.
+func (h Hub) Change(ctx context.Context, revision *v1alpha1.PackageRevision, mutate func(*v1alpha1.PackageRevisionSpec)) (*v1alpha1.PackageRevision, error) {
 	next := revision.DeepCopy()
-	change(&next.Spec)
+	mutate(&next.Spec)
 	var changed *v1alpha1.PackageRevision
 	sent := next.DeepCopy()
 	err := h.Client.Patch(ctx, sent, client.MergeFromWithOptions(revision, client.MergeFromWithOptimisticLock{}))
@@ -82,13 +82,13 @@ func (h Hub) Change(ctx context.Context, revision *v1alpha1.PackageRevision, cha
 	return changed, err
 }
 
-// await waits until the hub has carried out what the spec of the revision says. What cannot be carried out is an error.
+// await waits until the hub has processed the revision's spec, and returns the hub's failure, if any.
 func (h Hub) await(ctx context.Context, revision *v1alpha1.PackageRevision) (*v1alpha1.PackageRevision, error) {
 	var latest *v1alpha1.PackageRevision
 	errDone := errors.New("done")
-	err := kinds.Follow(ctx, kinds.PackageRevision, h.Client, client.ObjectKeyFromObject(revision), func(now *v1alpha1.PackageRevision) error {
-		latest = now
-		if done, _ := outcomeOf(now, revision.Generation); done {
+	err := kinds.Follow(ctx, kinds.PackageRevision, h.Client, client.ObjectKeyFromObject(revision), func(current *v1alpha1.PackageRevision) error {
+		latest = current
+		if done, _ := isProcessed(current, revision.Generation); done {
 			return errDone
 		}
 		return nil
@@ -100,13 +100,13 @@ func (h Hub) await(ctx context.Context, revision *v1alpha1.PackageRevision) (*v1
 		}
 		return nil, fmt.Errorf("the hub has not processed PackageRevision %s: is its manager running? (%w)", revision.Name, ctx.Err())
 	case errors.Is(err, errDone):
-		_, err = outcomeOf(latest, revision.Generation)
+		_, err = isProcessed(latest, revision.Generation)
 	}
 	return latest, err
 }
 
-// outcomeOf tells whether the hub is done with a generation of the spec, and what went wrong.
-func outcomeOf(revision *v1alpha1.PackageRevision, generation int64) (bool, error) {
+// isProcessed reports whether the hub is done with a generation, and with which error.
+func isProcessed(revision *v1alpha1.PackageRevision, generation int64) (bool, error) {
 	status := revision.Status
 	ready := meta.FindStatusCondition(status.Conditions, condition.Ready)
 	if status.ObservedGeneration < generation || ready == nil {
@@ -130,12 +130,12 @@ func (h Hub) Files(ctx context.Context, name string) (content.Files, error) {
 	return stored.Files, err
 }
 
-// Push gives a draft these files, rendered.
+// Push replaces the files of a draft, and waits for the hub to render them.
 func (h Hub) Push(ctx context.Context, revision *v1alpha1.PackageRevision, files content.Files) (*v1alpha1.PackageRevision, error) {
 	if err := checkDraft(revision); err != nil {
 		return nil, err
 	}
-	if done, _ := outcomeOf(revision, revision.Generation); !done {
+	if done, _ := isProcessed(revision, revision.Generation); !done {
 		return nil, fmt.Errorf("another user is changing %s at this moment: try again", revision.Name)
 	}
 	if err := content.Check(files); err != nil {
@@ -173,7 +173,7 @@ func checkDraft(revision *v1alpha1.PackageRevision) error {
 	return nil
 }
 
-// Publish proposes and approves a draft in the name of the caller.
+// Publish proposes and approves a draft as the caller.
 func (h Hub) Publish(ctx context.Context, draft *v1alpha1.PackageRevision) (*v1alpha1.PackageRevision, error) {
 	user, err := h.User(ctx)
 	if err != nil {
@@ -188,7 +188,7 @@ func (h Hub) Publish(ctx context.Context, draft *v1alpha1.PackageRevision) (*v1a
 	})
 }
 
-// User returns the name that the hub knows the caller by.
+// User returns the caller's username on the hub.
 func (h Hub) User(ctx context.Context) (string, error) {
 	review := &authenticationv1.SelfSubjectReview{}
 	if err := h.Client.Create(ctx, review); err != nil {

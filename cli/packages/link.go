@@ -25,11 +25,11 @@ const linkFile = manifestset.LinkFile
 type Link struct {
 	Namespace string `json:"namespace"`
 	Revision  string `json:"revision"`
-	// Resources are the contents that the folder had last in common with the revision.
+	// Resources names the contents of the last pull or push, which are the merge base.
 	Resources string `json:"resources"`
 }
 
-// ReadLink returns the link of a folder, or nil where it has none.
+// ReadLink returns the link of a folder, or nil if it has none.
 func ReadLink(dir string) (*Link, error) {
 	text, err := os.ReadFile(filepath.Join(dir, linkFile))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -48,7 +48,7 @@ func ReadLink(dir string) (*Link, error) {
 func (l Link) write(dir string) error {
 	text, err := yaml.Marshal(l)
 	if err == nil {
-		err = replace(filepath.Join(dir, linkFile), string(text))
+		err = writeAtomically(filepath.Join(dir, linkFile), string(text))
 	}
 	if err != nil {
 		return fmt.Errorf("noting which revision %s is from: %w", dir, err)
@@ -56,8 +56,8 @@ func (l Link) write(dir string) error {
 	return nil
 }
 
-// Pull brings the contents of a revision into a folder, and returns how many files changed. Changes that were made in the folder since the
-// last pull are merged with those on the hub.
+// Pull writes the contents of a revision to a folder, and returns the number of changed files. It merges local edits
+// since the last pull with the hub's changes.
 func (h Hub) Pull(ctx context.Context, revision *v1alpha1.PackageRevision, dir string, options merge.Options) (int, error) {
 	if revision.Status.Resources == "" {
 		return 0, fmt.Errorf("PackageRevision %s has no contents yet", revision.Name)
@@ -68,7 +68,7 @@ func (h Hub) Pull(ctx context.Context, revision *v1alpha1.PackageRevision, dir s
 	}
 	theirs, err := h.Files(ctx, revision.Status.Resources)
 	if err == nil {
-		err = content.Check(theirs) // they are written to this machine
+		err = content.Check(theirs) // validate before writing to disk
 	}
 	if err != nil {
 		return 0, err
@@ -103,8 +103,8 @@ func (h Hub) Pull(ctx context.Context, revision *v1alpha1.PackageRevision, dir s
 	return changed, Link{Namespace: revision.Namespace, Revision: revision.Name, Resources: revision.Status.Resources}.write(dir)
 }
 
-// PushFolder gives a draft the files of a folder, and the folder what the functions of the package made of them. It returns how many files
-// that changed.
+// PushFolder pushes a folder to a draft, and writes the output of the package's functions back. It returns the number
+// of local files that changed.
 func (h Hub) PushFolder(ctx context.Context, revision *v1alpha1.PackageRevision, dir string) (int, error) {
 	if err := checkDraft(revision); err != nil {
 		return 0, err
@@ -126,14 +126,14 @@ func (h Hub) PushFolder(ctx context.Context, revision *v1alpha1.PackageRevision,
 		if pushed == nil || pushed.Status.Pushed != pushed.Spec.Resources {
 			return 0, blocked
 		}
-		// The folder follows the draft all the same. Otherwise the push of a fix would be refused as out of date.
+		// Update the folder anyway, or pushing a fix would be rejected as out of date.
 		blocked = fmt.Errorf("%s has the files of %s, but cannot be proposed: %w", pushed.Name, dir, blocked)
 	}
 	rendered, err := h.Files(ctx, pushed.Status.Resources)
 	if err != nil {
 		return 0, err
 	}
-	if now, err := Read(dir); err != nil || !maps.Equal(now, files) {
+	if current, err := Read(dir); err != nil || !maps.Equal(current, files) {
 		return 0, errors.Join(err, fmt.Errorf("%s has your files. %s was changed meanwhile: merge both with %s pkg pull %s %s%s%s",
 			pushed.Name, dir, terminal.Program, pushed.Name, dir, terminal.Namespace, terminal.Context))
 	}

@@ -11,7 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// FreeWorkspace returns draft-NUMBER with the lowest number after that of the revision that its package does not use yet.
+// FreeWorkspace returns draft-N, for the lowest unused N above the revision's number.
 func (h Hub) FreeWorkspace(ctx context.Context, after *v1alpha1.PackageRevision) (string, error) {
 	found := &v1alpha1.PackageRevisionList{}
 	fields := client.MatchingFields{"spec.repository": after.Spec.Repository, "spec.packageName": after.Spec.PackageName}

@@ -74,7 +74,7 @@ func (h Hub) checkLatest(ctx context.Context, revision *v1alpha1.PackageRevision
 		latest.Status.Revision, latest.Name)
 }
 
-// pushNext makes a draft of the next revision with the folder's files. A draft that did not take them is deleted again.
+// pushNext creates a draft of the next revision from the folder. It deletes the draft if the files were not stored.
 func (h Hub) pushNext(ctx context.Context, published *v1alpha1.PackageRevision, dir string) (*v1alpha1.PackageRevision, error) {
 	workspace, err := h.FreeWorkspace(ctx, published)
 	if err != nil {
@@ -94,7 +94,7 @@ func (h Hub) pushNext(ctx context.Context, published *v1alpha1.PackageRevision, 
 	return pushed, err
 }
 
-// pushAndGet returns the draft with the folder's files, and fails if somebody else has replaced them since.
+// pushAndGet returns the draft with the folder's files, and fails if another user has replaced them since.
 func (h Hub) pushAndGet(ctx context.Context, draft *v1alpha1.PackageRevision, dir string) (*v1alpha1.PackageRevision, error) {
 	if _, err := h.PushFolder(ctx, draft, dir); err != nil {
 		return nil, err

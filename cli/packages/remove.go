@@ -16,7 +16,7 @@ import (
 // maxDownstreams bounds the revisions that an error names.
 const maxDownstreams = 5
 
-// Remove deletes a revision, after proposing that if it is published. If that fails, the revision has the lifecycle that it had.
+// Remove deletes a revision. For a published one it proposes the deletion first, and reverts that on failure.
 func (h Hub) Remove(ctx context.Context, revision *v1alpha1.PackageRevision) error {
 	if err := h.checkUnused(ctx, revision); err != nil {
 		return err
@@ -29,7 +29,7 @@ func (h Hub) Remove(ctx context.Context, revision *v1alpha1.PackageRevision) err
 		err = h.Delete(ctx, revision.Name)
 	}
 	if err != nil {
-		return errors.Join(err, h.keep(ctx, revision))
+		return errors.Join(err, h.cancelDeletion(ctx, revision))
 	}
 	return nil
 }
@@ -59,18 +59,18 @@ func (h Hub) checkUnused(ctx context.Context, revision *v1alpha1.PackageRevision
 	return fmt.Errorf("%s cannot be deleted, since it is the upstream of %s: delete those first", revision.Name, listed)
 }
 
-// keep takes back the proposal to delete a revision, also after the command has timed out.
-func (h Hub) keep(ctx context.Context, revision *v1alpha1.PackageRevision) error {
+// cancelDeletion withdraws a deletion proposal, even after the command has timed out.
+func (h Hub) cancelDeletion(ctx context.Context, revision *v1alpha1.PackageRevision) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), withdrawTimeout)
 	defer cancel()
 	err := retry.RetryOnConflict(retry.DefaultBackoff, func() error {
-		now := &v1alpha1.PackageRevision{}
-		if err := h.Client.Get(ctx, client.ObjectKeyFromObject(revision), now); err != nil || now.UID != revision.UID || now.Spec.Lifecycle != v1alpha1.DeletionProposed {
+		current := &v1alpha1.PackageRevision{}
+		if err := h.Client.Get(ctx, client.ObjectKeyFromObject(revision), current); err != nil || current.UID != revision.UID || current.Spec.Lifecycle != v1alpha1.DeletionProposed {
 			return err
 		}
-		kept := now.DeepCopy()
-		kept.Spec.Lifecycle = v1alpha1.Published
-		return h.Client.Patch(ctx, kept, client.MergeFromWithOptions(now, client.MergeFromWithOptimisticLock{}))
+		restored := current.DeepCopy()
+		restored.Spec.Lifecycle = v1alpha1.Published
+		return h.Client.Patch(ctx, restored, client.MergeFromWithOptions(current, client.MergeFromWithOptimisticLock{}))
 	})
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("%s may stay proposed for deletion: set its spec.lifecycle to Published: %w", revision.Name, err)

@@ -22,11 +22,11 @@ import (
 )
 
 // The addresses of Azure DevOps end with _git/NAME instead of .git.
-var inGit = regexp.MustCompile(`^(.+?\.git|https?://.+?/_git/[^/@]+)(/[^@]*)?(?:@(.+))?$`)
+var gitSourcePattern = regexp.MustCompile(`^(.+?\.git|https?://.+?/_git/[^/@]+)(/[^@]*)?(?:@(.+))?$`)
 
-// ParseSource reads where a package is: REPOSITORY.git[/DIR][@REF], or else a folder or a PackageRevision.
+// ParseSource parses a package location: REPOSITORY.git[/DIR][@REF], or else a folder or a PackageRevision.
 func ParseSource(text string) v1alpha1.UpstreamPackage {
-	found := inGit.FindStringSubmatch(text)
+	found := gitSourcePattern.FindStringSubmatch(text)
 	if found == nil {
 		return v1alpha1.UpstreamPackage{UpstreamRef: &v1alpha1.PackageRevisionRef{Name: text}}
 	}
@@ -37,17 +37,17 @@ func ParseSource(text string) v1alpha1.UpstreamPackage {
 	return v1alpha1.UpstreamPackage{Git: &v1alpha1.GitPackage{Repo: repo, Directory: strings.Trim(directory, "/"), Ref: ref}}
 }
 
-// Upstream returns where the package in a folder came from, in the form that ParseSource reads, or "" if it does not say.
+// Upstream returns the origin of the package in dir, in the format of ParseSource, or "" if none is recorded.
 func Upstream(dir string) (string, error) {
 	files, err := Read(dir)
 	if err != nil {
 		return "", err
 	}
-	read, err := kptfile.Read(files)
-	if err != nil || read.UpstreamLock.Git.Repo == "" {
+	kpt, err := kptfile.Read(files)
+	if err != nil || kpt.UpstreamLock.Git.Repo == "" {
 		return "", err
 	}
-	from := read.UpstreamLock.Git
+	from := kpt.UpstreamLock.Git
 	if !strings.HasSuffix(from.Repo, ".git") && !strings.Contains(from.Repo, "/_git/") {
 		from.Repo += ".git"
 	}
@@ -96,8 +96,8 @@ func (s sources) Git(ctx context.Context, _ string, reference v1alpha1.GitPackag
 	return &task.Package{Files: found.Files, Published: true, Lock: lock}, nil
 }
 
-// AsCaller uses a git repository. Where the server asks for credentials or has a private CA, git's own configuration is asked for them, and
-// use is called again.
+// AsCaller calls use with a git remote. If the server needs credentials or a private CA, it retries with those from the
+// user's git configuration.
 func AsCaller(ctx context.Context, remotes *git.Remotes, address string, use func(*git.Remote) error) error {
 	try := func(credentials git.Credentials) error {
 		remote, err := remotes.Get(address, credentials)
@@ -109,16 +109,16 @@ func AsCaller(ctx context.Context, remotes *git.Remotes, address string, use fun
 	ca := ""
 	err := try(git.Credentials{})
 	if errors.As(err, new(x509.UnknownAuthorityError)) {
-		var unreadable error
-		if ca, unreadable = configuredCA(ctx, address); unreadable != nil {
-			return unreadable
+		var caErr error
+		if ca, caErr = configuredCA(ctx, address); caErr != nil {
+			return caErr
 		}
 		if ca != "" {
 			err = try(git.Credentials{CA: ca})
 		}
 	}
 	if errors.Is(err, git.ErrCredentials) && strings.HasPrefix(address, "http") {
-		if credentials, asked := askGit(ctx, address); asked == nil {
+		if credentials, credentialsErr := gitCredentials(ctx, address); credentialsErr == nil {
 			credentials.CA = ca
 			err = try(credentials)
 		}
@@ -142,8 +142,8 @@ func configuredCA(ctx context.Context, address string) (string, error) {
 	return string(bundle), nil
 }
 
-// askGit returns the user name and password that git's credential helpers have for an address.
-func askGit(ctx context.Context, address string) (git.Credentials, error) {
+// gitCredentials returns the user name and password that git's credential helpers have for an address.
+func gitCredentials(ctx context.Context, address string) (git.Credentials, error) {
 	parsed, err := url.Parse(address)
 	if err != nil {
 		return git.Credentials{}, err

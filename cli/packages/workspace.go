@@ -45,10 +45,10 @@ func (w *Workspace) UpdateResources(files content.Files) error {
 	return nil
 }
 
-// Save writes what changed into the folder, and returns how many files that are.
+// Save writes the changes to the folder, and returns the number of changed files.
 func (w *Workspace) Save() (int, error) { return Write(w.dir, w.files, w.next) }
 
-// Run carries out one task on the package. The program must call evaluate.ServeIfWorker and function.ServeIfWorker first thing in main.
+// Run executes one task on the package. The program must call evaluate.ServeIfWorker and function.ServeIfWorker first thing in main.
 func (w *Workspace) Run(ctx context.Context, next v1alpha1.Task) (*task.Report, error) {
 	path, err := filepath.Abs(w.dir)
 	if err != nil {
@@ -59,7 +59,7 @@ func (w *Workspace) Run(ctx context.Context, next v1alpha1.Task) (*task.Report, 
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	remotes, err := git.NewRemotes(dir, true) // whoever runs this program may read what is on this machine
+	remotes, err := git.NewRemotes(dir, true) // the user may read local repositories
 	if err != nil {
 		return nil, err
 	}
