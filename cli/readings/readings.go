@@ -1,4 +1,4 @@
-// Package readings shows how an Application stands on its clusters, by the hub's own reading.
+// Package readings lists the hub's feedback for each component of an Application on each cluster. Start at Read.
 package readings
 
 import (
@@ -48,9 +48,9 @@ func List(ctx context.Context, hubClient client.Client, app *corev1alpha1.Applic
 	return listing.Rows, err
 }
 
-// Read joins the Application's works, or their summary if the user may not read them, with what the hub says of them in its status. A
-// component that is in no work and not mentioned has not been dispatched yet. A pair is healthy when the hub speaks of this generation
-// and does not name it among those that are not.
+// Read joins the Application's works, or their summary if the user may not read them, with its status. A component that
+// is in neither has not been dispatched yet. A row is healthy if the status is current and does not list it as
+// unhealthy.
 func Read(ctx context.Context, hubClient client.Client, app *corev1alpha1.Application) (listing Listing, err error) {
 	var joined []pairs.Pair
 	works := &workv1.ManifestWorkList{}
@@ -83,7 +83,7 @@ func Read(ctx context.Context, hubClient client.Client, app *corev1alpha1.Applic
 
 func stateOf(app *corev1alpha1.Application, pair pairs.Pair) (state, reason string) {
 	counts := app.Status.Counts
-	named := int(counts.Unhealthy+counts.Unknown+counts.Waiting) == len(app.Status.UnhealthyComponents)
+	allListed := int(counts.Unhealthy+counts.Unknown+counts.Waiting) == len(app.Status.UnhealthyComponents)
 	switch {
 	case pair.Delivered && (app.Status.ObservedGeneration != app.Generation || app.Status.AcceptedGeneration != app.Generation):
 		return string(dispatch.Unknown), "NotReadYet"
@@ -91,13 +91,13 @@ func stateOf(app *corev1alpha1.Application, pair pairs.Pair) (state, reason stri
 		return pair.Reading.State, pair.Reading.Reason
 	case slices.ContainsFunc(app.Status.Leaving, func(leaving corev1alpha1.LeavingCluster) bool { return leaving.Cluster == pair.Cluster }):
 		return string(dispatch.Unknown), "Leaving"
-	case !named:
+	case !allListed:
 		return string(dispatch.Unknown), "NotNamed"
 	}
 	return string(dispatch.Healthy), ""
 }
 
-// since is when the spoke's last answer changed, as OCM records it.
+// since returns the last transition time of the work's feedback condition.
 func since(work *workv1.ManifestWork) time.Time {
 	for _, manifest := range work.Status.ResourceStatus.Manifests {
 		if c := meta.FindStatusCondition(manifest.Conditions, "StatusFeedbackSynced"); c != nil {
@@ -107,7 +107,7 @@ func since(work *workv1.ManifestWork) time.Time {
 	return time.Time{}
 }
 
-// Rollout says how far a rollout is that is not over, or "".
+// Rollout describes the progress of an unfinished rollout, or returns "".
 func Rollout(app *corev1alpha1.Application) string {
 	found := meta.FindStatusCondition(app.Status.Conditions, condition.RolledOut)
 	if found == nil || found.Status == metav1.ConditionTrue {
@@ -116,13 +116,13 @@ func Rollout(app *corev1alpha1.Application) string {
 	return found.Message
 }
 
-// Newer says which definitions of the hub are newer than what components use, a line for each.
+// Newer returns a line for each hub definition that is newer than the one in use.
 func Newer(app *corev1alpha1.Application) []string {
 	var lines []string
-	for _, one := range app.Status.NewerDefinitions {
-		name := strings.TrimSpace(one.Kind + " " + one.Name + " " + one.Version)
+	for _, def := range app.Status.NewerDefinitions {
+		name := strings.TrimSpace(def.Kind + " " + def.Name + " " + def.Version)
 		lines = append(lines, fmt.Sprintf("%s is newer than what %s has: %s rollout refresh application %s -n %s%s adopts it, with --dry-run it shows the difference",
-			name, strings.Join(one.Components, ", "), terminal.Program, app.Name, app.Namespace, terminal.Context))
+			name, strings.Join(def.Components, ", "), terminal.Program, app.Name, app.Namespace, terminal.Context))
 	}
 	return lines
 }
