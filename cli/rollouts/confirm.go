@@ -20,12 +20,12 @@ import (
 
 // Confirmation allows the removal from clusters that wait for it.
 type Confirmation struct {
-	// Key is that of an Application, or of a Space with OfSpace.
+	// Key identifies an Application, or a Space if OfSpace is set.
 	Key     client.ObjectKey
 	OfSpace bool
-	// Clusters to confirm. By default, these are all that wait.
+	// Clusters to confirm. The default is all pending ones.
 	Clusters []string
-	// Objects to confirm, if the Space targets the hub. By default, these are all that wait.
+	// Objects to confirm, if the Space targets the hub. The default is all pending ones.
 	Objects []string
 	// DryRun prints the field instead of setting it.
 	DryRun bool
@@ -61,7 +61,7 @@ func (c Confirmation) Run(ctx context.Context, out io.Writer, hubClient client.C
 		}
 		open = slices.Concat(pending, space.Status.PendingRemovals)
 	}
-	confirmed, what, err := c.extend(confirmed, pending, open, space.TargetsHub())
+	confirmed, summary, err := c.extend(confirmed, pending, open, space.TargetsHub())
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", kind, key, err)
 	}
@@ -77,11 +77,11 @@ func (c Confirmation) Run(ctx context.Context, out io.Writer, hubClient client.C
 	if err := hubClient.Patch(ctx, object, patch); err != nil {
 		return fmt.Errorf("changing %s %s: %w", kind, key, err)
 	}
-	_, err = fmt.Fprintf(out, "%s %s: %s\n", kind, key, what)
+	_, err = fmt.Fprintf(out, "%s %s: %s\n", kind, key, summary)
 	return err
 }
 
-// extend returns the new spec.confirmedRemovals, and says what it adds.
+// extend returns the new spec.confirmedRemovals, and a summary of the additions.
 func (c Confirmation) extend(confirmed, pending, open []corev1alpha1.ClusterRemoval, targetsHub bool) ([]corev1alpha1.ClusterRemoval, string, error) {
 	switch {
 	case targetsHub && len(c.Clusters) > 0:
@@ -123,7 +123,7 @@ func choose(pending []corev1alpha1.ClusterRemoval, only []string) (chosen []core
 func merge(earlier, added, open []corev1alpha1.ClusterRemoval) []corev1alpha1.ClusterRemoval {
 	byID := map[string]sets.Set[string]{}
 	for _, removal := range slices.Concat(earlier, added) {
-		if slices.ContainsFunc(open, func(one corev1alpha1.ClusterRemoval) bool { return one.ID == removal.ID }) {
+		if slices.ContainsFunc(open, func(other corev1alpha1.ClusterRemoval) bool { return other.ID == removal.ID }) {
 			byID[removal.ID] = byID[removal.ID].Union(sets.New(removal.Clusters...))
 		}
 	}

@@ -9,11 +9,11 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// maxConfirmations is the most entries that spec.confirmedRemovals of a Space can have.
+// maxConfirmations is the maximum length of a Space's spec.confirmedRemovals.
 const maxConfirmations = 256
 
-// confirmObjects adds the pending deletions of objects on the hub to the confirmations that are still open, and says what it adds.
-func confirmObjects(earlier, pending []corev1alpha1.ClusterRemoval, only []string) (confirmed []corev1alpha1.ClusterRemoval, what string, err error) {
+// confirmObjects adds the pending deletions of hub objects to the open confirmations, and returns a summary.
+func confirmObjects(earlier, pending []corev1alpha1.ClusterRemoval, only []string) (confirmed []corev1alpha1.ClusterRemoval, summary string, err error) {
 	if len(pending) == 0 {
 		return nil, "", errors.New("no removal waits for confirmation")
 	}
@@ -36,19 +36,19 @@ func confirmObjects(earlier, pending []corev1alpha1.ClusterRemoval, only []strin
 	if len(added) == 0 {
 		return confirmed, "the deletion is confirmed already", nil
 	}
-	// Spaces sort last by name, and the others wait for them. So they get the room first.
+	// Spaces sort last by name, but other deletions wait for them, so confirm them first.
 	slices.Reverse(added)
-	room := min(len(added), maxConfirmations-len(confirmed))
-	if room <= 0 {
+	count := min(len(added), maxConfirmations-len(confirmed))
+	if count <= 0 {
 		return nil, "", fmt.Errorf("%d confirmed deletions are still in progress: run this again when they are done", len(confirmed))
 	}
 	var names []string
-	for _, removal := range added[:room] {
+	for _, removal := range added[:count] {
 		confirmed, names = append(confirmed, removal), append(names, removal.Object)
 	}
-	what = fmt.Sprintf("the deletion of %s is confirmed", strings.Join(names, ", "))
-	if left := len(added) - room; left > 0 {
-		what += fmt.Sprintf("; run this again for the other %d when these are gone", left)
+	summary = fmt.Sprintf("the deletion of %s is confirmed", strings.Join(names, ", "))
+	if remaining := len(added) - count; remaining > 0 {
+		summary += fmt.Sprintf("; run this again for the other %d when these are gone", remaining)
 	}
-	return confirmed, what, nil
+	return confirmed, summary, nil
 }

@@ -19,7 +19,7 @@ func TestConfirmObjects(t *testing.T) {
 		confirmation Confirmation
 		pending      removals
 		entries      int
-		says         string
+		wantMessage  string
 	}{
 		"all":      {Confirmation{}, pending, 3, "the deletion of Space/a/c, Space/a/b is confirmed"},
 		"some":     {Confirmation{Objects: []string{"Space/a/b"}}, pending, 2, "the deletion of Space/a/b is confirmed"},
@@ -29,9 +29,9 @@ func TestConfirmObjects(t *testing.T) {
 		"none":     {Confirmation{}, nil, 0, "no removal waits"},
 		"too many": {Confirmation{}, many, maxConfirmations, "again for the other 2"},
 	} {
-		confirmed, what, err := row.confirmation.extend(earlier, row.pending, row.pending, true)
-		if said := fmt.Sprint(what, err); len(confirmed) != row.entries || !strings.Contains(said, row.says) {
-			t.Errorf("%s: got %d entries and %q, want %d and %q", name, len(confirmed), said, row.entries, row.says)
+		confirmed, summary, err := row.confirmation.extend(earlier, row.pending, row.pending, true)
+		if message := fmt.Sprint(summary, err); len(confirmed) != row.entries || !strings.Contains(message, row.wantMessage) {
+			t.Errorf("%s: got %d entries and %q, want %d and %q", name, len(confirmed), message, row.entries, row.wantMessage)
 		}
 	}
 }

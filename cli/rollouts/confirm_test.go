@@ -18,7 +18,7 @@ func TestConfirm(t *testing.T) {
 		confirmation Confirmation
 		waiting      []string
 		want         removals
-		says         string
+		wantMessage  string
 	}{
 		"all":         {Confirmation{}, []string{"b", "c"}, removals{{ID: "now", Clusters: []string{"a", "b", "c"}}}, "the removal from b, c is confirmed"},
 		"some":        {Confirmation{Clusters: []string{"c"}}, []string{"b", "c"}, removals{{ID: "now", Clusters: []string{"a", "c"}}}, "from c is confirmed"},
@@ -27,7 +27,7 @@ func TestConfirm(t *testing.T) {
 		"with GitOps": {Confirmation{DryRun: true}, []string{"b"}, earlier, "confirmedRemovals:\n  - clusters:\n    - a\n    - b\n    id: now\n"},
 	} {
 		hubClient, key := hub(t)
-		err := change(t.Context(), hubClient, key, func(app *corev1alpha1.Application) {
+		err := patchApplication(t.Context(), hubClient, key, func(app *corev1alpha1.Application) {
 			app.Spec.ConfirmedRemovals, app.Status.PendingRemoval = earlier, &corev1alpha1.ClusterRemoval{ID: "now", Clusters: row.waiting}
 		})
 		if err != nil {
@@ -42,16 +42,16 @@ func TestConfirm(t *testing.T) {
 		if err := hubClient.Get(t.Context(), key, app); err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(row.want, app.Spec.ConfirmedRemovals); diff != "" || !strings.Contains(out.String(), row.says) {
-			t.Errorf("%s: it says %q; (-want +got):\n%s", name, out.String(), diff)
+		if diff := cmp.Diff(row.want, app.Spec.ConfirmedRemovals); diff != "" || !strings.Contains(out.String(), row.wantMessage) {
+			t.Errorf("%s: output %q; (-want +got):\n%s", name, out.String(), diff)
 		}
 	}
 }
 
-func TestTheStatusOfARolloutShowsRemovals(t *testing.T) {
+func TestAwaitReportsRemovals(t *testing.T) {
 	for reason, want := range map[string]Outcome{condition.ReasonSettling: Healthy, condition.ReasonConfirmationRequired: Failed} {
 		hubClient, key := hub(t)
-		err := change(t.Context(), hubClient, key, func(app *corev1alpha1.Application) {
+		err := patchApplication(t.Context(), hubClient, key, func(app *corev1alpha1.Application) {
 			app.Status.Conditions = []metav1.Condition{
 				{Type: condition.Accepted, Status: metav1.ConditionTrue}, {Type: condition.RolledOut, Status: metav1.ConditionTrue, Message: "healthy"},
 				{Type: condition.Removing, Status: metav1.ConditionTrue, Reason: reason, Message: "prod will lose it"},
@@ -60,10 +60,10 @@ func TestTheStatusOfARolloutShowsRemovals(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var told []string
-		got, err := Await(t.Context(), hubClient, key, func(line string) { told = append(told, line) })
-		if err != nil || got != want || told[0] != "Warning: prod will lose it" {
-			t.Errorf("%s: got %q, %q, %v", reason, got, told, err)
+		var lines []string
+		got, err := Await(t.Context(), hubClient, key, func(line string) { lines = append(lines, line) })
+		if err != nil || got != want || lines[0] != "Warning: prod will lose it" {
+			t.Errorf("%s: got %q, %q, %v", reason, got, lines, err)
 		}
 	}
 }

@@ -1,4 +1,3 @@
-// Package rollouts is for people who watch and steer the rollout of an Application, as kubectl rollout does for workloads.
 package rollouts
 
 import (
@@ -23,8 +22,9 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Follow watches an Application until the condition holds. A condition that fails ends it. Of one that is gone it is given nil.
-func Follow(ctx context.Context, hubClient client.WithWatch, key client.ObjectKey, holds func(watch.EventType, *corev1alpha1.Application) (bool, error)) error {
+// Follow watches an Application until done returns true or an error. If the Application does not exist, done receives
+// watch.Deleted and nil.
+func Follow(ctx context.Context, hubClient client.WithWatch, key client.ObjectKey, done func(watch.EventType, *corev1alpha1.Application) (bool, error)) error {
 	options := func(o metav1.ListOptions) *client.ListOptions {
 		return &client.ListOptions{Namespace: key.Namespace, FieldSelector: fields.OneTermEqualSelector("metadata.name", key.Name), Raw: &o}
 	}
@@ -37,7 +37,7 @@ func Follow(ctx context.Context, hubClient client.WithWatch, key client.ObjectKe
 			return hubClient.Watch(ctx, &corev1alpha1.ApplicationList{}, options(o))
 		},
 	}
-	// A watch may begin with what the API server remembers, which can be older than the edit that somebody has just made.
+	// The watch may start from the API server's cache, which can predate a recent edit.
 	live := &corev1alpha1.Application{}
 	if err := hubClient.Get(ctx, key, live); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("reading Application %s: %w", key, err)
@@ -46,7 +46,7 @@ func Follow(ctx context.Context, hubClient client.WithWatch, key client.ObjectKe
 		if len(store.List()) > 0 {
 			return false, nil
 		}
-		return holds(watch.Deleted, nil)
+		return done(watch.Deleted, nil)
 	}
 	_, err := watchtools.UntilWithSync(ctx, source, &corev1alpha1.Application{}, gone, func(event watch.Event) (bool, error) {
 		app, ok := event.Object.(*corev1alpha1.Application)
@@ -56,7 +56,7 @@ func Follow(ctx context.Context, hubClient client.WithWatch, key client.ObjectKe
 		if app.UID == live.UID && app.Generation < live.Generation {
 			return false, nil
 		}
-		return holds(event.Type, app)
+		return done(event.Type, app)
 	})
 	return err
 }
@@ -64,26 +64,26 @@ func Follow(ctx context.Context, hubClient client.WithWatch, key client.ObjectKe
 // Outcome is how a rollout ended.
 type Outcome string
 
-// Outcomes. The zero value is that of a rollout that goes on.
+// Outcomes. The zero value means that the rollout is in progress.
 const (
 	Healthy Outcome = "Healthy"
 	Failed  Outcome = "Failed"
-	// Offline: nothing is left to do but on clusters that are not heard of.
+	// Offline means that only unreachable clusters are pending.
 	Offline Outcome = "Offline"
 )
 
-// Await follows a rollout to its end. Each new sentence about it is told.
-func Await(ctx context.Context, hubClient client.WithWatch, key client.ObjectKey, tell func(string)) (Outcome, error) {
-	last, told := "", lru.New(100) // the cause of a step that retries alternates between a few messages
+// Await follows a rollout to its end, and calls report with each new message.
+func Await(ctx context.Context, hubClient client.WithWatch, key client.ObjectKey, report func(string)) (Outcome, error) {
+	last, reported := "", lru.New(100) // the cause of a step that retries alternates between a few messages
 	return Watch(ctx, hubClient, key, func(state State) {
 		for _, detail := range state.Details {
-			if _, known := told.Get(detail); !known {
-				told.Add(detail, true)
-				tell(detail)
+			if _, known := reported.Get(detail); !known {
+				reported.Add(detail, true)
+				report(detail)
 			}
 		}
 		if message := terminal.Clean(state.Message); message != last {
-			tell(message)
+			report(message)
 			last = message
 		}
 	})
@@ -95,7 +95,7 @@ type State struct {
 	Outcome Outcome
 	// Message describes the rollout in full.
 	Message string
-	// IsRoutine is true while nothing but time is needed, and when all is healthy. The counts then say enough.
+	// IsRoutine is true if the rollout is healthy or progressing normally, so the counts suffice.
 	IsRoutine bool
 	// Healthy of Clusters have the latest spec. Both are zero until the hub has processed it.
 	Healthy, Clusters int32
@@ -119,7 +119,7 @@ func Watch(ctx context.Context, hubClient client.WithWatch, key client.ObjectKey
 
 func stateOf(app *corev1alpha1.Application) State {
 	state := State{Details: append(causesOf(app), removalOf(app)...)}
-	state.Outcome, state.Message = read(app)
+	state.Outcome, state.Message = outcomeOf(app)
 	rolledOut := meta.FindStatusCondition(app.Status.Conditions, condition.RolledOut)
 	switch {
 	case app.Spec.Retirement != nil, state.Outcome == Failed, state.Outcome == Offline:
@@ -139,10 +139,10 @@ func causesOf(app *corev1alpha1.Application) []string {
 	}
 	var lines []string
 	seen := map[[2]string]bool{}
-	for _, reading := range app.Status.UnhealthyComponents {
-		if key := [2]string{reading.Component, reading.Cause}; reading.Cause != "" && !seen[key] {
+	for _, feedback := range app.Status.UnhealthyComponents {
+		if key := [2]string{feedback.Component, feedback.Cause}; feedback.Cause != "" && !seen[key] {
 			seen[key] = true
-			lines = append(lines, terminal.Clean(fmt.Sprintf("%s on %s: %s", reading.Component, reading.Cluster, reading.Cause)))
+			lines = append(lines, terminal.Clean(fmt.Sprintf("%s on %s: %s", feedback.Component, feedback.Cluster, feedback.Cause)))
 		}
 	}
 	for _, waiting := range app.Status.AwaitingAction {
@@ -160,14 +160,14 @@ func removalOf(app *corev1alpha1.Application) []string {
 	return []string{terminal.Clean("Warning: " + removing.Message)}
 }
 
-// read tells how an Application's rollout stands, in a sentence.
-func read(app *corev1alpha1.Application) (Outcome, string) {
+// outcomeOf returns the outcome of an Application's rollout, and a message.
+func outcomeOf(app *corev1alpha1.Application) (Outcome, string) {
 	accepted := meta.FindStatusCondition(app.Status.Conditions, condition.Accepted)
 	rolledOut := meta.FindStatusCondition(app.Status.Conditions, condition.RolledOut)
 	removing := meta.FindStatusCondition(app.Status.Conditions, condition.Removing)
 	switch {
 	case app.Spec.Retirement != nil && app.Status.ObservedGeneration == app.Generation:
-		return readRetirement(app, removing)
+		return retirementOutcome(app, removing)
 	case app.DeletionTimestamp != nil:
 		return Failed, "the Application is being deleted"
 	case app.Status.ObservedGeneration != app.Generation || accepted == nil:
@@ -181,7 +181,7 @@ func read(app *corev1alpha1.Application) (Outcome, string) {
 	case rolledOut.Status == metav1.ConditionTrue:
 		return Healthy, rolledOut.Message
 	}
-	switch of := class.Of(rolledOut.Reason); {
+	switch reasonClass := class.Of(rolledOut.Reason); {
 	case rolledOut.Reason == condition.ReasonNoClusters:
 		message := rolledOut.Message
 		if placed := meta.FindStatusCondition(app.Status.Conditions, condition.Placed); placed != nil && placed.Status != metav1.ConditionTrue {
@@ -191,9 +191,9 @@ func read(app *corev1alpha1.Application) (Outcome, string) {
 			return "", message
 		}
 		return Failed, message
-	case of.NeedsAttention():
+	case reasonClass.NeedsAttention():
 		return Failed, rolledOut.Message
-	case of == class.Offline:
+	case reasonClass == class.Offline:
 		return Offline, rolledOut.Message
 	}
 	return "", rolledOut.Message
@@ -203,8 +203,8 @@ func needsConfirmation(removing *metav1.Condition) bool {
 	return removing != nil && removing.Reason == condition.ReasonConfirmationRequired
 }
 
-// readRetirement is read for an Application that leaves all of its clusters.
-func readRetirement(app *corev1alpha1.Application, removing *metav1.Condition) (Outcome, string) {
+// retirementOutcome is outcomeOf for an Application that is leaving all of its clusters.
+func retirementOutcome(app *corev1alpha1.Application, removing *metav1.Condition) (Outcome, string) {
 	switch counts := app.Status.Counts; {
 	case needsConfirmation(removing):
 		return Failed, "the Application is no longer released, and its removal needs confirmation"

@@ -21,14 +21,14 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// History prints the revisions that are kept, or what one of them was.
+// History prints the stored revisions, or the content of one of them.
 func History(ctx context.Context, out io.Writer, hubClient client.Client, key client.ObjectKey, revision int64) error {
-	_, kept, err := readHistory(ctx, hubClient, key)
+	_, history, err := readHistory(ctx, hubClient, key)
 	if err != nil {
 		return err
 	}
 	if revision != 0 {
-		content, err := find(kept, revision)
+		content, err := find(history, revision)
 		if err != nil {
 			return err
 		}
@@ -39,18 +39,18 @@ func History(ctx context.Context, out io.Writer, hubClient client.Client, key cl
 		_, err = out.Write(text)
 		return err
 	}
-	revisions, err := describe(kept)
+	revisions, err := describe(history)
 	if err != nil {
 		return err
 	}
 	rows := [][]string{{"REVISION", "AGE", "CHANGED"}}
-	for _, one := range revisions {
-		rows = append(rows, []string{fmt.Sprint(one.Number), duration.HumanDuration(time.Since(one.Time)), one.Changed})
+	for _, rev := range revisions {
+		rows = append(rows, []string{fmt.Sprint(rev.Number), duration.HumanDuration(time.Since(rev.Time)), rev.Changed})
 	}
 	return terminal.Table(out, rows)
 }
 
-// Revision is one that is kept.
+// Revision is a stored revision of an Application.
 type Revision struct {
 	Number int64
 	Time   time.Time
@@ -59,23 +59,23 @@ type Revision struct {
 	Content *corev1alpha1.ApplicationRevision
 }
 
-// Revisions returns those that are kept, the oldest first.
+// Revisions returns the stored revisions, oldest first.
 func Revisions(ctx context.Context, hubClient client.Client, key client.ObjectKey) ([]Revision, error) {
-	_, kept, err := readHistory(ctx, hubClient, key)
+	_, history, err := readHistory(ctx, hubClient, key)
 	if err != nil {
 		return nil, err
 	}
-	return describe(kept)
+	return describe(history)
 }
 
-func describe(kept []appsv1.ControllerRevision) ([]Revision, error) {
-	revisions, before := make([]Revision, len(kept)), &corev1alpha1.ApplicationRevision{}
-	for i := range kept {
-		content, err := application.ReadRevision(&kept[i])
+func describe(history []appsv1.ControllerRevision) ([]Revision, error) {
+	revisions, before := make([]Revision, len(history)), &corev1alpha1.ApplicationRevision{}
+	for i := range history {
+		content, err := application.ReadRevision(&history[i])
 		if err != nil {
 			return nil, err
 		}
-		revisions[i] = Revision{Number: kept[i].Revision, Time: kept[i].CreationTimestamp.Time, Changed: cmp.Or(strings.Join(changes(before, content), ", "), "definitions"), Content: content}
+		revisions[i] = Revision{Number: history[i].Revision, Time: history[i].CreationTimestamp.Time, Changed: cmp.Or(strings.Join(changes(before, content), ", "), "definitions"), Content: content}
 		before = content
 	}
 	return revisions, nil
@@ -84,20 +84,20 @@ func describe(kept []appsv1.ControllerRevision) ([]Revision, error) {
 // changes names what differs between two revisions, other than their definitions.
 func changes(before, after *corev1alpha1.ApplicationRevision) []string {
 	var names []string
-	component := func(of *corev1alpha1.ApplicationRevision, name string) *corev1alpha1.ApplicationComponent {
-		if at := slices.IndexFunc(of.Components, func(c corev1alpha1.ApplicationComponent) bool { return c.Name == name }); at >= 0 {
-			return &of.Components[at]
+	component := func(rev *corev1alpha1.ApplicationRevision, name string) *corev1alpha1.ApplicationComponent {
+		if index := slices.IndexFunc(rev.Components, func(c corev1alpha1.ApplicationComponent) bool { return c.Name == name }); index >= 0 {
+			return &rev.Components[index]
 		}
 		return nil
 	}
-	for _, now := range after.Components {
-		if was := component(before, now.Name); was == nil || !reflect.DeepEqual(*was, now) {
-			names = append(names, now.Name)
+	for _, current := range after.Components {
+		if old := component(before, current.Name); old == nil || !reflect.DeepEqual(*old, current) {
+			names = append(names, current.Name)
 		}
 	}
-	for _, was := range before.Components {
-		if component(after, was.Name) == nil {
-			names = append(names, "-"+was.Name)
+	for _, old := range before.Components {
+		if component(after, old.Name) == nil {
+			names = append(names, "-"+old.Name)
 		}
 	}
 	if !reflect.DeepEqual(before.Parameters, after.Parameters) {
@@ -115,32 +115,33 @@ func changes(before, after *corev1alpha1.ApplicationRevision) []string {
 	return names
 }
 
-// Previous returns the number of the revision that Undo goes back to where none is named.
+// Previous returns the number of the revision that Undo restores by default.
 func Previous(ctx context.Context, hubClient client.Client, key client.ObjectKey) (int64, error) {
-	app, kept, err := readHistory(ctx, hubClient, key)
+	app, history, err := readHistory(ctx, hubClient, key)
 	if err != nil {
 		return 0, err
 	}
-	return previous(app, kept)
+	return previous(app, history)
 }
 
-// previous is the revision before the present spec. That is the last one where the present spec has become none.
-func previous(app *corev1alpha1.Application, kept []appsv1.ControllerRevision) (int64, error) {
-	if back := app.Status.Rollback; back != nil && app.Generation == app.Status.AcceptedGeneration {
-		return back.ToRevision, nil // the revisions in between have failed too
+// previous returns the revision before the current spec. If the spec has no revision of its own, that is the latest
+// revision.
+func previous(app *corev1alpha1.Application, history []appsv1.ControllerRevision) (int64, error) {
+	if rollback := app.Status.Rollback; rollback != nil && app.Generation == app.Status.AcceptedGeneration {
+		return rollback.ToRevision, nil // the revisions in between have failed too
 	}
 	before := int64(0)
-	for i := range kept {
+	for i := range history {
 		switch rolled := app.Status.Rollout; {
-		case rolled == nil || kept[i].Revision > rolled.Revision:
-		case kept[i].Revision < rolled.Revision:
-			before = kept[i].Revision
+		case rolled == nil || history[i].Revision > rolled.Revision:
+		case history[i].Revision < rolled.Revision:
+			before = history[i].Revision
 		default:
-			last, err := application.ReadRevision(&kept[i])
+			last, err := application.ReadRevision(&history[i])
 			if err != nil {
 				return 0, err
 			}
-			if isNoRevision(app, last) {
+			if lacksRevision(app, last) {
 				before = rolled.Revision
 			}
 		}
@@ -151,27 +152,28 @@ func previous(app *corev1alpha1.Application, kept []appsv1.ControllerRevision) (
 	return before, nil
 }
 
-// isNoRevision tells whether the hub has refused the spec, or has yet to make a revision of it. It makes none where a rollout was resumed.
-func isNoRevision(app *corev1alpha1.Application, last *corev1alpha1.ApplicationRevision) bool {
+// lacksRevision reports whether the hub rejected the spec or has yet to create its revision. Merely resuming a rollout
+// creates none.
+func lacksRevision(app *corev1alpha1.Application, last *corev1alpha1.ApplicationRevision) bool {
 	switch app.Generation {
 	case app.Status.AcceptedGeneration:
 		return false
 	case app.Status.ObservedGeneration:
 		return true
 	}
-	now := &corev1alpha1.ApplicationRevision{
+	current := &corev1alpha1.ApplicationRevision{
 		Components: app.Spec.Components, Parameters: app.Spec.Parameters, Overrides: app.Spec.Overrides, ServiceAccountName: app.Spec.ServiceAccountName,
 	}
 	for _, secret := range app.Spec.Secrets {
-		now.Secrets = append(now.Secrets, secret.Name)
+		current.Secrets = append(current.Secrets, secret.Name)
 	}
-	return len(changes(last, now)) > 0 || !app.Spec.RefreshTime.Equal(app.Status.RefreshTime)
+	return len(changes(last, current)) > 0 || !app.Spec.RefreshTime.Equal(app.Status.RefreshTime)
 }
 
-// Undo gives an Application the components, parameters, overrides and definitions of a former revision, 0 being the one before the present
-// spec. It returns its number.
+// Undo restores the components, parameters, overrides and definitions of a revision, and returns its number. 0 selects
+// the previous revision.
 func Undo(ctx context.Context, hubClient client.Client, key client.ObjectKey, to int64) (int64, error) {
-	app, kept, err := readHistory(ctx, hubClient, key)
+	app, history, err := readHistory(ctx, hubClient, key)
 	if err != nil {
 		return 0, err
 	}
@@ -180,11 +182,11 @@ func Undo(ctx context.Context, hubClient client.Client, key client.ObjectKey, to
 			key, terminal.Program, key.Name, key.Namespace, terminal.Context)
 	}
 	if to == 0 {
-		if to, err = previous(app, kept); err != nil {
+		if to, err = previous(app, history); err != nil {
 			return 0, err
 		}
 	}
-	content, err := find(kept, to)
+	content, err := find(history, to)
 	if err != nil {
 		return 0, err
 	}
@@ -201,11 +203,11 @@ func Undo(ctx context.Context, hubClient client.Client, key client.ObjectKey, to
 	return to, nil
 }
 
-// checkAccount refuses a revision with another account than the present one. It is not restored, since that could give back rights that were
-// taken away.
+// checkAccount rejects a revision with a different ServiceAccount. Restoring the account could reinstate revoked
+// permissions.
 func checkAccount(app *corev1alpha1.Application, number int64, account string) error {
-	now := app.Spec.ServiceAccountName
-	if now == account {
+	current := app.Spec.ServiceAccountName
+	if current == account {
 		return nil
 	}
 	first := "set spec.serviceAccountName to " + account
@@ -213,15 +215,15 @@ func checkAccount(app *corev1alpha1.Application, number int64, account string) e
 		first = "remove spec.serviceAccountName"
 	}
 	return fmt.Errorf("revision %d has the ServiceAccount %s, and Application %s has %s now: %s first, then roll back with --to-revision %d",
-		number, cmp.Or(account, "none"), client.ObjectKeyFromObject(app), cmp.Or(now, "none"), first, number)
+		number, cmp.Or(account, "none"), client.ObjectKeyFromObject(app), cmp.Or(current, "none"), first, number)
 }
 
-// Pause holds up a rollout, or lets it go on.
+// Pause pauses or resumes a rollout.
 func Pause(ctx context.Context, hubClient client.Client, key client.ObjectKey, paused bool) error {
-	return change(ctx, hubClient, key, func(app *corev1alpha1.Application) { app.Spec.Paused = paused })
+	return patchApplication(ctx, hubClient, key, func(app *corev1alpha1.Application) { app.Spec.Paused = paused })
 }
 
-func change(ctx context.Context, hubClient client.Client, key client.ObjectKey, edit func(*corev1alpha1.Application)) error {
+func patchApplication(ctx context.Context, hubClient client.Client, key client.ObjectKey, edit func(*corev1alpha1.Application)) error {
 	app := &corev1alpha1.Application{}
 	if err := hubClient.Get(ctx, key, app); err != nil {
 		return fmt.Errorf("reading Application %s: %w", key, err)
@@ -239,17 +241,17 @@ func readHistory(ctx context.Context, hubClient client.Client, key client.Object
 	if err := hubClient.Get(ctx, key, app); err != nil {
 		return nil, nil, fmt.Errorf("reading Application %s: %w", key, err)
 	}
-	kept, err := application.History(ctx, hubClient, app)
-	return app, kept, err
+	history, err := application.History(ctx, hubClient, app)
+	return app, history, err
 }
 
-func find(kept []appsv1.ControllerRevision, revision int64) (*corev1alpha1.ApplicationRevision, error) {
+func find(history []appsv1.ControllerRevision, revision int64) (*corev1alpha1.ApplicationRevision, error) {
 	var numbers []string
-	for i := range kept {
-		if kept[i].Revision == revision {
-			return application.ReadRevision(&kept[i])
+	for i := range history {
+		if history[i].Revision == revision {
+			return application.ReadRevision(&history[i])
 		}
-		numbers = append(numbers, fmt.Sprint(kept[i].Revision))
+		numbers = append(numbers, fmt.Sprint(history[i].Revision))
 	}
 	return nil, fmt.Errorf("revision %d is not kept; there are %s", revision, strings.Join(numbers, ", "))
 }

@@ -12,7 +12,7 @@ import (
 
 func TestOutcomeOfEachReason(t *testing.T) {
 	classtest.Check(t, "follow", func(reason string) string {
-		outcome, _ := read(&corev1alpha1.Application{Status: corev1alpha1.ApplicationStatus{Conditions: []metav1.Condition{
+		outcome, _ := outcomeOf(&corev1alpha1.Application{Status: corev1alpha1.ApplicationStatus{Conditions: []metav1.Condition{
 			{Type: condition.Accepted, Status: metav1.ConditionTrue}, {Type: condition.RolledOut, Status: metav1.ConditionFalse, Reason: reason},
 		}}})
 		return map[Outcome]string{"": "wait", Failed: "failed", Offline: "offline"}[outcome]

@@ -15,14 +15,15 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Refresh has every component of an Application use the hub's definitions as they are now. That is a rollout like any other.
+// Refresh updates all components of an Application to the hub's current definitions, in a normal rollout.
 func Refresh(ctx context.Context, hubClient client.Client, key client.ObjectKey) error {
-	return change(ctx, hubClient, key, func(app *corev1alpha1.Application) {
+	return patchApplication(ctx, hubClient, key, func(app *corev1alpha1.Application) {
 		app.Spec.RefreshTime, app.Spec.DefinitionRevision = &metav1.Time{Time: time.Now().UTC()}, nil
 	})
 }
 
-// PreviewRefresh writes how what the components render would differ after Refresh. The file has values that only their clusters know.
+// PreviewRefresh prints the diff of the rendered objects that Refresh would cause. file supplies cluster-specific
+// values.
 func PreviewRefresh(ctx context.Context, out io.Writer, hubClient client.Client, bench *offline.Workbench, key client.ObjectKey, file string) error {
 	app := &corev1alpha1.Application{}
 	if err := hubClient.Get(ctx, key, app); err != nil {
@@ -41,16 +42,16 @@ func PreviewRefresh(ctx context.Context, out io.Writer, hubClient client.Client,
 		_, err = fmt.Fprintln(out, "Every component uses the hub's definitions as they are.")
 		return err
 	}
-	for _, one := range refreshed {
-		lines, err := bench.Compare(ctx, one.Now, one.Then, file)
+	for _, component := range refreshed {
+		lines, err := bench.Compare(ctx, component.Now, component.Then, file)
 		if lines == nil && err != nil {
 			return err
 		}
-		what := "objects"
+		subject := "objects"
 		if err != nil {
-			what = fmt.Sprintf("definitions, since it cannot be rendered here without --values (%v)", err)
+			subject = fmt.Sprintf("definitions, since it cannot be rendered here without --values (%v)", err)
 		}
-		fmt.Fprintf(out, "Component %s: %s\n", one.Name, what)
+		fmt.Fprintf(out, "Component %s: %s\n", component.Name, subject)
 		for _, line := range lines {
 			if _, err := fmt.Fprintln(out, "  "+line); err != nil {
 				return err

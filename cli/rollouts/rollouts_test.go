@@ -23,59 +23,59 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestHowARolloutEnds(t *testing.T) {
+func TestOutcome(t *testing.T) {
 	accepted := metav1.Condition{Type: condition.Accepted, Status: metav1.ConditionTrue}
 	rolledOut := func(status metav1.ConditionStatus, reason string) []metav1.Condition {
 		return []metav1.Condition{accepted, {Type: condition.RolledOut, Status: status, Reason: reason, Message: reason}}
 	}
 	unplaced := metav1.Condition{Type: condition.Placed, Status: metav1.ConditionFalse, Message: "the placement selects no cluster"}
 	for name, row := range map[string]struct {
-		generation int64
-		conditions []metav1.Condition
-		want       Outcome
-		says       string
+		generation  int64
+		conditions  []metav1.Condition
+		want        Outcome
+		wantMessage string
 	}{
-		"not looked at yet":  {2, rolledOut(metav1.ConditionTrue, condition.ReasonReady), "", "newest spec"},
-		"refused":            {1, []metav1.Condition{{Type: condition.Accepted, Status: metav1.ConditionFalse, Message: "no such type"}}, Failed, "no such type"},
-		"everywhere":         {1, rolledOut(metav1.ConditionTrue, condition.ReasonReady), Healthy, condition.ReasonReady},
-		"on its way":         {1, rolledOut(metav1.ConditionFalse, condition.ReasonProgressing), "", condition.ReasonProgressing},
-		"paused":             {1, rolledOut(metav1.ConditionFalse, condition.ReasonPaused), "", condition.ReasonPaused},
-		"stopped":            {1, rolledOut(metav1.ConditionFalse, condition.ReasonTooManyFailures), Failed, condition.ReasonTooManyFailures},
-		"failed in the end":  {1, rolledOut(metav1.ConditionFalse, condition.ReasonProgressDeadlineExceeded), Failed, condition.ReasonProgressDeadlineExceeded},
-		"nowhere":            {1, append(rolledOut(metav1.ConditionUnknown, condition.ReasonNoClusters), unplaced), Failed, "the placement selects no cluster"},
-		"some are not heard": {1, rolledOut(metav1.ConditionUnknown, condition.ReasonClustersOffline), Offline, condition.ReasonClustersOffline},
+		"not observed yet":  {2, rolledOut(metav1.ConditionTrue, condition.ReasonReady), "", "newest spec"},
+		"refused":           {1, []metav1.Condition{{Type: condition.Accepted, Status: metav1.ConditionFalse, Message: "no such type"}}, Failed, "no such type"},
+		"complete":          {1, rolledOut(metav1.ConditionTrue, condition.ReasonReady), Healthy, condition.ReasonReady},
+		"progressing":       {1, rolledOut(metav1.ConditionFalse, condition.ReasonProgressing), "", condition.ReasonProgressing},
+		"paused":            {1, rolledOut(metav1.ConditionFalse, condition.ReasonPaused), "", condition.ReasonPaused},
+		"stopped":           {1, rolledOut(metav1.ConditionFalse, condition.ReasonTooManyFailures), Failed, condition.ReasonTooManyFailures},
+		"failed in the end": {1, rolledOut(metav1.ConditionFalse, condition.ReasonProgressDeadlineExceeded), Failed, condition.ReasonProgressDeadlineExceeded},
+		"nowhere":           {1, append(rolledOut(metav1.ConditionUnknown, condition.ReasonNoClusters), unplaced), Failed, "the placement selects no cluster"},
+		"clusters offline":  {1, rolledOut(metav1.ConditionUnknown, condition.ReasonClustersOffline), Offline, condition.ReasonClustersOffline},
 	} {
 		app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Generation: row.generation}}
 		app.Status.ObservedGeneration, app.Status.Conditions = 1, row.conditions
-		if got, message := read(app); got != row.want || !strings.Contains(message, row.says) {
+		if got, message := outcomeOf(app); got != row.want || !strings.Contains(message, row.wantMessage) {
 			t.Errorf("%s: got %q, %q", name, got, message)
 		}
 	}
 }
 
 // A Placement that was created with the Application has not decided yet.
-func TestARolloutWaitsForAPlacement(t *testing.T) {
+func TestRolloutWaitsForPlacement(t *testing.T) {
 	app := &corev1alpha1.Application{Spec: corev1alpha1.ApplicationSpec{Placement: corev1alpha1.ApplicationPlacement{PlacementRef: &corev1alpha1.PlacementReference{Name: "all"}}}}
 	app.Status.Conditions = []metav1.Condition{
 		{Type: condition.Accepted, Status: metav1.ConditionTrue}, {Type: condition.RolledOut, Status: metav1.ConditionUnknown, Reason: condition.ReasonNoClusters, Message: "nowhere"},
 	}
-	if got, message := read(app); got != "" || message != "nowhere" {
+	if got, message := outcomeOf(app); got != "" || message != "nowhere" {
 		t.Errorf("got %q, %q", got, message)
 	}
 }
 
-// The status still tells of what was rolled out before.
-func TestTheRolloutOfADeletedApplicationFails(t *testing.T) {
+// The status still describes the previous rollout.
+func TestDeletedApplicationFails(t *testing.T) {
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Generation: 2, DeletionTimestamp: &metav1.Time{Time: time.Now()}}}
 	app.Status = corev1alpha1.ApplicationStatus{ObservedGeneration: 2, AcceptedGeneration: 1, Conditions: []metav1.Condition{
 		{Type: condition.Accepted, Status: metav1.ConditionTrue}, {Type: condition.RolledOut, Status: metav1.ConditionTrue},
 	}}
-	if got, message := read(app); got != Failed || !strings.Contains(message, "being deleted") {
+	if got, message := outcomeOf(app); got != Failed || !strings.Contains(message, "being deleted") {
 		t.Errorf("got %q, %q", got, message)
 	}
 }
 
-// hub has an Application at its third revision.
+// hub returns a fake hub with an Application at its third revision.
 func hub(t *testing.T) (client.WithWatch, client.ObjectKey) {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -105,21 +105,21 @@ func hub(t *testing.T) (client.WithWatch, client.ObjectKey) {
 
 func TestUndo(t *testing.T) {
 	for name, row := range map[string]struct {
-		to, want int64
-		paused   bool
-		says     string
+		to, want    int64
+		paused      bool
+		wantMessage string
 	}{
-		"the one before": {0, 2, false, ""},
-		"a certain one":  {1, 1, false, ""},
-		"one of no such": {9, 0, false, "there are 1, 2, 3"},
-		"while paused":   {0, 0, true, "resume"},
+		"previous":         {0, 2, false, ""},
+		"explicit":         {1, 1, false, ""},
+		"unknown revision": {9, 0, false, "there are 1, 2, 3"},
+		"while paused":     {0, 0, true, "resume"},
 	} {
 		hubClient, key := hub(t)
 		if err := Pause(t.Context(), hubClient, key, row.paused); err != nil {
 			t.Fatal(err)
 		}
 		got, err := Undo(t.Context(), hubClient, key, row.to)
-		if got != row.want || (err == nil) != (row.says == "") || err != nil && !strings.Contains(err.Error(), row.says) {
+		if got != row.want || (err == nil) != (row.wantMessage == "") || err != nil && !strings.Contains(err.Error(), row.wantMessage) {
 			t.Errorf("%s: got %d, %v", name, got, err)
 		}
 		app := &corev1alpha1.Application{}
@@ -127,15 +127,15 @@ func TestUndo(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err == nil && (string(app.Spec.Components[0].Properties.Raw) != fmt.Sprintf(`{"size":%d}`, row.want) || *app.Spec.DefinitionRevision != row.want) {
-			t.Errorf("%s: it became %+v", name, app.Spec)
+			t.Errorf("%s: got spec %+v", name, app.Spec)
 		}
 	}
 }
 
-// An undo does not restore the account, so that it is refused where that was another.
+// Undo does not restore the account, and so rejects a revision with a different one.
 func TestUndoWithAnotherAccount(t *testing.T) {
 	for name, row := range map[string]struct {
-		now, then, says string
+		current, former, wantMessage string
 	}{
 		"the same":          {"builder", "builder", ""},
 		"another":           {"other", "builder", "set spec.serviceAccountName to builder first, then roll back with --to-revision 2"},
@@ -148,9 +148,9 @@ func TestUndoWithAnotherAccount(t *testing.T) {
 		if err := hubClient.Get(t.Context(), key, app); err != nil {
 			t.Fatal(err)
 		}
-		app.Spec.ServiceAccountName = row.now
+		app.Spec.ServiceAccountName = row.current
 		objects := []client.Object{app}
-		for number, account := range map[int]string{2: row.then, 3: row.now} {
+		for number, account := range map[int]string{2: row.former, 3: row.current} {
 			raw, err := json.Marshal(corev1alpha1.ApplicationRevision{Components: app.Spec.Components, ServiceAccountName: account})
 			if err != nil {
 				t.Fatal(err)
@@ -167,10 +167,10 @@ func TestUndoWithAnotherAccount(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if _, err := Undo(t.Context(), hubClient, key, 0); (err == nil) != (row.says == "") || err != nil && !strings.Contains(err.Error(), row.says) {
-			t.Errorf("%s: got %v, want %q", name, err, row.says)
+		if _, err := Undo(t.Context(), hubClient, key, 0); (err == nil) != (row.wantMessage == "") || err != nil && !strings.Contains(err.Error(), row.wantMessage) {
+			t.Errorf("%s: got %v, want %q", name, err, row.wantMessage)
 		}
-		if all, err := Revisions(t.Context(), hubClient, key); err != nil || strings.Contains(all[2].Changed, "account") != (row.then != row.now) {
+		if all, err := Revisions(t.Context(), hubClient, key); err != nil || strings.Contains(all[2].Changed, "account") != (row.former != row.current) {
 			t.Errorf("%s: revision 3 has changed %q, %v", name, all[2].Changed, err)
 		}
 	}
@@ -188,8 +188,8 @@ func TestHistory(t *testing.T) {
 	}
 }
 
-// What the hub has made no revision of is undone by the last one.
-func TestUndoOfASpecThatIsNoRevision(t *testing.T) {
+// A spec without a revision is undone to the latest revision.
+func TestUndoSpecWithoutRevision(t *testing.T) {
 	for name, row := range map[string]struct {
 		edit func(*corev1alpha1.Application)
 		want int64
@@ -215,7 +215,7 @@ func TestUndoOfASpecThatIsNoRevision(t *testing.T) {
 	}
 }
 
-func TestWhatIsToldOfARolloutIsOneLine(t *testing.T) {
+func TestAwaitSanitizesMessages(t *testing.T) {
 	hubClient, key := hub(t)
 	app := &corev1alpha1.Application{}
 	if err := hubClient.Get(t.Context(), key, app); err != nil {
@@ -225,14 +225,13 @@ func TestWhatIsToldOfARolloutIsOneLine(t *testing.T) {
 	if err := hubClient.Update(t.Context(), app); err != nil {
 		t.Fatal(err)
 	}
-	told := ""
-	if outcome, err := Await(t.Context(), hubClient, key, func(message string) { told += message }); err != nil || outcome != Failed || told != "the spec is refused: \uFFFD[2Jno way" {
-		t.Errorf("it ends as %q, %v, and says %q", outcome, err, told)
+	reported := ""
+	if outcome, err := Await(t.Context(), hubClient, key, func(message string) { reported += message }); err != nil || outcome != Failed || reported != "the spec is refused: \uFFFD[2Jno way" {
+		t.Errorf("got outcome %q, %v, message %q", outcome, err, reported)
 	}
 }
 
-// An edit that was just made is followed, though the watch begins with what was before.
-func TestFollowIgnoresWhatWasBefore(t *testing.T) {
+func TestFollowSkipsStaleGeneration(t *testing.T) {
 	hubClient, key := hub(t)
 	app := &corev1alpha1.Application{}
 	if err := hubClient.Get(t.Context(), key, app); err != nil {
@@ -252,7 +251,7 @@ func TestFollowIgnoresWhatWasBefore(t *testing.T) {
 		},
 		Watch: func(ctx context.Context, inner client.WithWatch, list client.ObjectList, options ...client.ListOption) (watch.Interface, error) {
 			events, err := inner.Watch(ctx, list, options...)
-			return events, errors.Join(err, Pause(ctx, inner, key, true)) // what comes next is new
+			return events, errors.Join(err, Pause(ctx, inner, key, true)) // triggers an event with the new generation
 		},
 	})
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -263,11 +262,11 @@ func TestFollowIgnoresWhatWasBefore(t *testing.T) {
 		return true, nil
 	})
 	if err != nil || len(seen) != 1 || seen[0] != 2 {
-		t.Errorf("it has seen generations %v, %v", seen, err)
+		t.Errorf("got generations %v, %v", seen, err)
 	}
 }
 
-func TestEachCauseOfTheCurrentGenerationIsToldOnce(t *testing.T) {
+func TestCausesAreDeduplicated(t *testing.T) {
 	app := &corev1alpha1.Application{Status: corev1alpha1.ApplicationStatus{UnhealthyComponents: []corev1alpha1.ComponentReading{
 		{Component: "web", Cluster: "a"}, {Component: "web", Cluster: "b", Cause: "no image"}, {Component: "web", Cluster: "c", Cause: "no image"},
 	}}}

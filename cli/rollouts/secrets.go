@@ -11,8 +11,8 @@ func restoredSecrets(listed []corev1alpha1.SecretReference, names []string) []co
 	var restored []corev1alpha1.SecretReference
 	for _, name := range names {
 		entry := corev1alpha1.SecretReference{Name: name}
-		if at := slices.IndexFunc(listed, func(secret corev1alpha1.SecretReference) bool { return secret.Name == name }); at >= 0 {
-			entry = listed[at]
+		if index := slices.IndexFunc(listed, func(secret corev1alpha1.SecretReference) bool { return secret.Name == name }); index >= 0 {
+			entry = listed[index]
 		}
 		restored = append(restored, entry)
 	}

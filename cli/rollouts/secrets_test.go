@@ -7,7 +7,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestUndoRestoresTheListOfSecrets(t *testing.T) {
+func TestRestoredSecrets(t *testing.T) {
 	copies := &[]string{"jobs"}
 	listed := []corev1alpha1.SecretReference{{Name: "new"}, {Name: "kept", RestartWorkloads: true, Namespaces: copies}}
 	want := []corev1alpha1.SecretReference{{Name: "kept", RestartWorkloads: true, Namespaces: copies}, {Name: "old"}}
