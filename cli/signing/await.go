@@ -25,23 +25,23 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// maxNamed is how many of those that are waited for are named.
+// maxNamed limits the names in a progress message.
 const maxNamed = 3
 
-// await waits until nothing is left of what left gives, and tells what is waited for.
-func (h Hub) await(ctx context.Context, what string, left func(context.Context) ([]string, error)) error {
+// await polls until pending returns no names, and reports them as progress.
+func (h Hub) await(ctx context.Context, title string, pending func(context.Context) ([]string, error)) error {
 	poll := h.Poll
 	if poll == 0 {
 		poll = time.Second
 	}
-	news, done := h.Steps.Follow(what)
-	var took time.Duration
+	update, done := h.Steps.Follow(title)
+	var elapsed time.Duration
 	// A list of a large hub's works takes seconds, and must leave the API server time for the hub's writes.
-	err := wait.DelayFunc(func() time.Duration { return max(poll, 4*took) }).Until(ctx, true, true, func(ctx context.Context) (bool, error) {
-		began := time.Now()
-		names, err := left(ctx)
-		if took = time.Since(began); len(names) > 0 {
-			news("waiting for " + some(names))
+	err := wait.DelayFunc(func() time.Duration { return max(poll, 4*elapsed) }).Until(ctx, true, true, func(ctx context.Context) (bool, error) {
+		start := time.Now()
+		names, err := pending(ctx)
+		if elapsed = time.Since(start); len(names) > 0 {
+			update("waiting for " + abbreviate(names))
 		}
 		return len(names) == 0, err
 	})
@@ -49,7 +49,7 @@ func (h Hub) await(ctx context.Context, what string, left func(context.Context) 
 	return err
 }
 
-func some(names []string) string {
+func abbreviate(names []string) string {
 	slices.Sort(names)
 	if more := len(names) - maxNamed; more > 0 {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNamed], ", "), more)
@@ -57,33 +57,34 @@ func some(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// awaitTrust waits until the addon has brought the keys of ring, or later ones, to every cluster that is reached.
-func (h Hub) awaitTrust(ctx context.Context, what string, ring *sign.Ring, clusters *reach) error {
-	known := map[string]bool{}
-	return h.await(ctx, what, func(ctx context.Context) ([]string, error) {
+// awaitTrust waits until every reachable cluster has the keys of ring, or newer ones.
+func (h Hub) awaitTrust(ctx context.Context, title string, ring *sign.Ring, clusters *clusterSet) error {
+	upToDate := map[string]bool{}
+	return h.await(ctx, title, func(ctx context.Context) ([]string, error) {
 		err := clusters.update(ctx, h.Client)
 		if err != nil {
 			return nil, err
 		}
-		var left []string
+		var pending []string
 		for cluster := range clusters.reachable {
-			if !known[cluster] {
-				if known[cluster], err = h.knows(ctx, cluster, ring.Version); err != nil {
+			if !upToDate[cluster] {
+				if upToDate[cluster], err = h.hasKeys(ctx, cluster, ring.Version); err != nil {
 					return nil, err
 				}
 			}
-			if !known[cluster] {
-				left = append(left, cluster)
+			if !upToDate[cluster] {
+				pending = append(pending, cluster)
 			}
 		}
-		return left, nil
+		return pending, nil
 	})
 }
 
-// awaitEpoch waits until what works carry to clusters that are reached is signed in the current epoch. What is being deleted is not signed
-// again, and can stay for long. Agents delete it as they have accepted it, whichever keys are dropped.
-func (h Hub) awaitEpoch(ctx context.Context, what string, ring *sign.Ring, clusters *reach) error {
-	return h.await(ctx, what, func(ctx context.Context) ([]string, error) {
+// awaitEpoch waits until the works of reachable clusters are signed in the current epoch. It skips works that are being
+// deleted, which are not re-signed and can linger. Agents delete them based on the accepted statement, even if its key
+// is dropped.
+func (h Hub) awaitEpoch(ctx context.Context, title string, ring *sign.Ring, clusters *clusterSet) error {
+	return h.await(ctx, title, func(ctx context.Context) ([]string, error) {
 		works, err := h.works(ctx, ring.SigningEpoch())
 		if len(works) == 0 || err != nil {
 			return nil, err
@@ -95,18 +96,18 @@ func (h Hub) awaitEpoch(ctx context.Context, what string, ring *sign.Ring, clust
 		if err != nil {
 			return nil, err
 		}
-		var left []string
+		var pending []string
 		for i := range works {
 			work := &works[i]
 			if clusters.awaits(work) && work.DeletionTimestamp.IsZero() && !deleted[work.Labels[dispatch.OwnerUIDLabel]] {
-				left = append(left, fmt.Sprintf("%s on %s", work.Annotations[dispatch.ObjectAnnotation], work.Namespace))
+				pending = append(pending, fmt.Sprintf("%s on %s", work.Annotations[dispatch.ObjectAnnotation], work.Namespace))
 			}
 		}
-		return left, nil
+		return pending, nil
 	})
 }
 
-// deletedOwners have the UIDs of those that are being deleted. Their works go one after the other.
+// deletedOwners reports by UID which owners are terminating. Their works are deleted one at a time.
 func (h Hub) deletedOwners(ctx context.Context) (map[string]bool, error) {
 	deleted := map[string]bool{}
 	for _, kind := range []schema.GroupVersionKind{
@@ -124,8 +125,7 @@ func (h Hub) deletedOwners(ctx context.Context) (map[string]bool, error) {
 	return deleted, nil
 }
 
-// works lists what is signed, without what is signed in that epoch already. Questions are left out: each is asked once, and the next one is signed
-// anew anyway.
+// works lists the signed works that are not in epoch. It omits queries, which are short-lived and signed each time.
 func (h Hub) works(ctx context.Context, epoch string) ([]metav1.PartialObjectMetadata, error) {
 	selector, err := labels.Parse(fmt.Sprintf("%s=%s,%s!=%s", dispatch.KindLabel, dispatch.KindObject, dispatch.SigningEpochLabel, epoch))
 	if err != nil {
@@ -142,8 +142,8 @@ func (h Hub) works(ctx context.Context, epoch string) ([]metav1.PartialObjectMet
 	}), nil
 }
 
-// knows tells whether the addon has brought keys of that version, or later ones, to a cluster.
-func (h Hub) knows(ctx context.Context, cluster string, version int64) (bool, error) {
+// hasKeys reports whether the addon has applied keys of at least that version on a cluster.
+func (h Hub) hasKeys(ctx context.Context, cluster string, version int64) (bool, error) {
 	works := &workv1.ManifestWorkList{}
 	err := h.Client.List(ctx, works, client.InNamespace(cluster), client.MatchingLabels{addonv1alpha1.AddonLabelKey: dispatch.AddonName})
 	if err != nil {
@@ -164,7 +164,7 @@ func (h Hub) knows(ctx context.Context, cluster string, version int64) (bool, er
 	return false, nil
 }
 
-// keysIn gives the keys in the addon's ConfigMap, or nil for every other object.
+// keysIn returns the keys in the addon's ConfigMap, or nil for any other manifest.
 func keysIn(manifest []byte) *sign.KeySet {
 	config, envelope := &corev1.ConfigMap{}, &corev1alpha1.Envelope{}
 	if json.Unmarshal(manifest, config) != nil || config.Kind != "ConfigMap" || config.Name != trust.DeliveredKeys {

@@ -1,4 +1,3 @@
-// Package signing shows and changes the keys by which a hub signs what it dispatches.
 package signing
 
 import (
@@ -17,15 +16,15 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// Hub is where the keys are.
+// Hub manages the signing keys of a hub.
 type Hub struct {
 	// Client reads live.
 	Client client.Client
 	// Namespace of the hub's manager.
 	Namespace string
-	// Steps tells what is going on.
+	// Steps reports progress.
 	Steps *terminal.Steps
-	// Poll is how often is looked whether the hub and its clusters have followed. Default 1 second.
+	// Poll is the interval for checking the hub and its clusters. Default 1 second.
 	Poll time.Duration
 }
 
@@ -37,15 +36,15 @@ const (
 	UseNone   = "not trusted"
 )
 
-// Key is one that the hub has, or that a work is signed by.
+// Key describes a key that the hub holds or that has signed a work.
 type Key struct {
 	ID  string `json:"id"`
 	Use string `json:"use"`
-	// Works is how many works carry what it signed.
+	// Works is the number of works signed with the key.
 	Works int `json:"works"`
 }
 
-// Keys are those that clusters trust, and others that still have works.
+// Keys returns the trusted keys, and any others that still have signed works.
 func (h Hub) Keys(ctx context.Context) ([]Key, error) {
 	ring, err := keys.Read(ctx, h.Client, h.Namespace)
 	if err != nil {
@@ -84,7 +83,7 @@ func useOf(ring *sign.Ring, id string) string {
 	return UseFormer
 }
 
-// Print writes keys as people read them.
+// Print writes keys as a table.
 func Print(out io.Writer, found []Key) error {
 	rows := [][]string{{"KEY", "USE", "WORKS"}}
 	for _, key := range found {

@@ -8,26 +8,23 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// Rotate gives the hub another key, and drops the one before:
+// Rotate replaces the hub's signing key. It publishes a new key alongside the current one, and signs with it once all
+// reachable clusters trust it. When their works are re-signed, it retires the old key and waits until they no longer
+// trust it.
 //
-//	a. a key is drawn, which clusters are to trust beside the one that signs
-//	b. when all clusters that are reached do, it signs
-//	c. when no work of theirs carries what the one before signed, that one is dropped
-//	d. and they trust it no more
-//
-// Clusters that are away follow when they are back. How far it has come stands in the keys, so it goes on where an earlier one was
-// interrupted.
+// Unreachable clusters catch up when they reconnect. Progress is stored in the key ring, so Rotate resumes an
+// interrupted rotation.
 func (h Hub) Rotate(ctx context.Context) error {
-	clusters, err := newReach(ctx, h.Client)
+	clusters, err := newClusterSet(ctx, h.Client)
 	if err != nil {
 		return err
 	}
-	goesOn := false
-	ring, err := h.change(ctx, func(now *sign.Ring) *sign.Ring {
-		if goesOn = now.Next != nil || now.Former != nil; goesOn {
-			return nil // an earlier rotation is to be ended first
+	resumed := false
+	ring, err := h.change(ctx, func(current *sign.Ring) *sign.Ring {
+		if resumed = current.Next != nil || current.Former != nil; resumed {
+			return nil // finish the earlier rotation first
 		}
-		return now.Prepare(sign.NewPrivateKey())
+		return current.Prepare(sign.NewPrivateKey())
 	})
 	if err != nil {
 		return err
@@ -36,11 +33,11 @@ func (h Hub) Rotate(ctx context.Context) error {
 		if err := h.awaitTrust(ctx, "clusters trust key "+next.ID(), ring, clusters); err != nil {
 			return err
 		}
-		ring, err = h.change(ctx, func(now *sign.Ring) *sign.Ring {
-			if !bytes.Equal(now.Next, next) {
-				return nil // somebody else was faster
+		ring, err = h.change(ctx, func(current *sign.Ring) *sign.Ring {
+			if !bytes.Equal(current.Next, next) {
+				return nil // a concurrent rotation has already promoted it
 			}
-			return now.Promote()
+			return current.Promote()
 		})
 		if err != nil {
 			return err
@@ -50,11 +47,11 @@ func (h Hub) Rotate(ctx context.Context) error {
 		return err
 	}
 	former := ring.Former
-	ring, err = h.change(ctx, func(now *sign.Ring) *sign.Ring {
-		if former == nil || !bytes.Equal(now.Former, former) {
+	ring, err = h.change(ctx, func(current *sign.Ring) *sign.Ring {
+		if former == nil || !bytes.Equal(current.Former, former) {
 			return nil
 		}
-		return now.Retire()
+		return current.Retire()
 	})
 	if err != nil {
 		return err
@@ -62,15 +59,15 @@ func (h Hub) Rotate(ctx context.Context) error {
 	if err := h.awaitTrust(ctx, "clusters trust no other key", ring, clusters); err != nil {
 		return err
 	}
-	if goesOn {
+	if resumed {
 		h.Steps.Printf("This completed an earlier rotation. If the key may have leaked since, run the command again.\n")
 	}
 	return nil
 }
 
-// Resign has the hub sign everything anew, and waits for it.
+// Resign makes the hub re-sign all works, and waits for that.
 func (h Hub) Resign(ctx context.Context) error {
-	clusters, err := newReach(ctx, h.Client)
+	clusters, err := newClusterSet(ctx, h.Client)
 	if err != nil {
 		return err
 	}

@@ -23,163 +23,162 @@ import (
 )
 
 func TestRotate(t *testing.T) {
-	w := newWorld(t, "dev-eu", "prod-eu", "prod-us-away")
-	before := w.ring()
-	hub := w.hub()
-	testkit.Must(w.t, hub.Rotate(t.Context()))
+	f := newFakeFleet(t, "dev-eu", "prod-eu", "prod-us-away")
+	before := f.ring()
+	hub := f.hub()
+	testkit.Must(f.t, hub.Rotate(t.Context()))
 	hub.Steps.Close()
-	ring := w.ring()
+	ring := f.ring()
 	if ring.Signing.ID() == before.Signing.ID() || ring.Next != nil || ring.Former != nil || len(ring.Retired) != 1 {
 		t.Errorf("the keys are %+v", ring)
 	}
-	for w.act() { // what the cluster that is away was not waited for with
+	for f.step() { // let the unreachable cluster catch up
 	}
 	found, err := hub.Keys(t.Context())
 	if diff := cmp.Diff([]Key{{ID: ring.Signing.ID(), Use: UseSigns, Works: 6}}, found); err != nil || diff != "" {
 		t.Errorf("%v %s", err, diff)
 	}
 	for _, part := range []string{"✓ clusters trust key " + ring.Signing.ID(), "waiting for prod-eu", "✓ works are signed by key", "Component shop/api on dev-eu", "✓ clusters trust no other key"} {
-		if !strings.Contains(w.out.String(), part) {
-			t.Errorf("%q is not in\n%s", part, w.out.String())
+		if !strings.Contains(f.out.String(), part) {
+			t.Errorf("%q is not in\n%s", part, f.out.String())
 		}
 	}
 }
 
-// Whenever it is interrupted, the next one goes on, and there is one new key at the end and not two.
-func TestRotateGoesOnWhereItWasInterrupted(t *testing.T) {
-	whole := newWorld(t, "dev-eu")
-	testkit.Must(whole.t, whole.hub().Rotate(t.Context()))
-	for at := 1; at <= whole.calls; at++ {
+// After an interruption at any call, the next rotation resumes and adds no second key.
+func TestRotateResumesAfterInterruption(t *testing.T) {
+	baseline := newFakeFleet(t, "dev-eu")
+	testkit.Must(baseline.t, baseline.hub().Rotate(t.Context()))
+	for at := 1; at <= baseline.calls; at++ {
 		t.Run(fmt.Sprint(at), func(t *testing.T) {
-			w := newWorld(t, "dev-eu")
+			f := newFakeFleet(t, "dev-eu")
 			ctx, interrupt := context.WithCancel(t.Context())
-			w.before = func(call int) {
+			f.before = func(call int) {
 				if call == at {
 					interrupt()
 				}
 			}
-			hub := w.hub()
+			hub := f.hub()
 			defer hub.Steps.Close()
-			if err := hub.Rotate(ctx); err == nil && at < whole.calls {
+			if err := hub.Rotate(ctx); err == nil && at < baseline.calls {
 				t.Error("it was not interrupted")
 			}
-			rotated := len(w.ring().Retired)
-			testkit.Must(w.t, hub.Rotate(t.Context()))
-			if ring := w.ring(); len(ring.Retired) != 1+rotated || ring.Former != nil || ring.Next != nil {
-				t.Errorf("after a rotation that had ended %d the keys are %+v", rotated, ring)
+			rotated := len(f.ring().Retired)
+			testkit.Must(f.t, hub.Rotate(t.Context()))
+			if ring := f.ring(); len(ring.Retired) != 1+rotated || ring.Former != nil || ring.Next != nil {
+				t.Errorf("after %d completed rotations, the keys are %+v", rotated, ring)
 			}
 		})
 	}
 }
 
-// Who rotates because a key has leaked must know that it was not replaced.
-func TestRotateTellsThatItOnlyWentOn(t *testing.T) {
-	w := newWorld(t, "dev-eu")
+// A user who rotates a leaked key must learn that only an earlier rotation was completed.
+func TestRotateReportsResumedRotation(t *testing.T) {
+	f := newFakeFleet(t, "dev-eu")
 	for _, next := range []func(*sign.Ring) *sign.Ring{func(ring *sign.Ring) *sign.Ring { return ring.Prepare(sign.NewPrivateKey()) }, (*sign.Ring).Promote} {
-		_, err := keys.Change(t.Context(), w.api, namespace, next)
-		testkit.Must(w.t, err)
-		for w.act() {
+		_, err := keys.Change(t.Context(), f.api, namespace, next)
+		testkit.Must(f.t, err)
+		for f.step() {
 		}
 	}
 	for _, want := range []bool{true, false} {
-		w.out.Reset()
-		hub := w.hub()
-		testkit.Must(w.t, hub.Rotate(t.Context()))
+		f.out.Reset()
+		hub := f.hub()
+		testkit.Must(f.t, hub.Rotate(t.Context()))
 		hub.Steps.Close()
-		if got := strings.Contains(w.out.String(), "This completed an earlier rotation."); got != want {
-			t.Errorf("it says so: %t, want %t\n%s", got, want, w.out.String())
+		if got := strings.Contains(f.out.String(), "This completed an earlier rotation."); got != want {
+			t.Errorf("message printed: %t, want %t\n%s", got, want, f.out.String())
 		}
 	}
 }
 
-// A deletion can be stuck for long, and what it waits for is not signed again either.
+// A deletion can be stuck for a long time, and its remaining works are not re-signed.
 func TestRotateDoesNotWaitForDeletions(t *testing.T) {
-	w := newWorld(t, "dev-eu")
+	f := newFakeFleet(t, "dev-eu")
 	shop := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "shop", UID: "1", Finalizers: []string{"example.com/stuck"}}}
-	testkit.Must(w.t, w.api.Create(t.Context(), shop))
-	testkit.Must(w.t, w.api.Delete(t.Context(), shop))
+	testkit.Must(f.t, f.api.Create(t.Context(), shop))
+	testkit.Must(f.t, f.api.Delete(t.Context(), shop))
 	for _, name := range []string{"web", "api"} {
 		work := &workv1.ManifestWork{}
-		testkit.Must(w.t, w.api.Get(t.Context(), client.ObjectKey{Namespace: "dev-eu", Name: name}, work))
+		testkit.Must(f.t, f.api.Get(t.Context(), client.ObjectKey{Namespace: "dev-eu", Name: name}, work))
 		work.Labels[dispatch.OwnerUIDLabel], work.Finalizers = string(shop.UID), shop.Finalizers
-		testkit.Must(w.t, w.api.Update(t.Context(), work))
-		if name == "web" { // api goes after it
-			testkit.Must(w.t, w.api.Delete(t.Context(), work))
+		testkit.Must(f.t, f.api.Update(t.Context(), work))
+		if name == "web" { // api is deleted after it
+			testkit.Must(f.t, f.api.Delete(t.Context(), work))
 		}
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	hub := w.hub()
+	hub := f.hub()
 	defer hub.Steps.Close()
-	testkit.Must(w.t, hub.Rotate(ctx))
-	if ring := w.ring(); len(ring.Retired) != 1 {
+	testkit.Must(f.t, hub.Rotate(ctx))
+	if ring := f.ring(); len(ring.Retired) != 1 {
 		t.Errorf("the keys are %+v", ring)
 	}
 }
 
 // The addon reports that it is not installed when a rewrite of its work meets a conflict, and a rotation rewrites it three times.
-func TestRotateWaitsForAClusterWhoseAgentIsBeingUpdated(t *testing.T) {
-	w := newWorld(t, "dev-eu")
-	w.before = func(int) {
+func TestRotateWaitsDuringAgentUpdate(t *testing.T) {
+	f := newFakeFleet(t, "dev-eu")
+	f.before = func(int) {
 		addon := &addonv1alpha1.ManagedClusterAddOn{}
-		testkit.Must(w.t, w.api.Get(t.Context(), client.ObjectKey{Namespace: "dev-eu", Name: dispatch.AddonName}, addon))
-		if w.ring().Next != nil {
+		testkit.Must(f.t, f.api.Get(t.Context(), client.ObjectKey{Namespace: "dev-eu", Name: dispatch.AddonName}, addon))
+		if f.ring().Next != nil {
 			addon.Status.Conditions[0].Status = metav1.ConditionFalse
-			testkit.Must(w.t, w.api.Update(t.Context(), addon))
+			testkit.Must(f.t, f.api.Update(t.Context(), addon))
 		}
 	}
-	hub := w.hub()
+	hub := f.hub()
 	defer hub.Steps.Close()
-	testkit.Must(w.t, hub.Rotate(t.Context()))
-	if left, err := hub.works(t.Context(), w.ring().SigningEpoch()); err != nil || len(left) > 0 {
+	testkit.Must(f.t, hub.Rotate(t.Context()))
+	if left, err := hub.works(t.Context(), f.ring().SigningEpoch()); err != nil || len(left) > 0 {
 		t.Errorf("the key was retired before %d works were re-signed (%v)", len(left), err)
 	}
 }
 
-func TestRotateWaitsForTheSecretsOfUnreachableClusters(t *testing.T) {
-	w := newWorld(t, "dev-eu", "prod-us-away")
-	secret, key := &workv1.ManifestWork{}, client.ObjectKey{Namespace: "prod-us-away", Name: "web"} // the last that the world re-signs
-	testkit.Must(w.t, w.api.Get(t.Context(), key, secret))
+func TestRotateWaitsForUnreachableSecrets(t *testing.T) {
+	f := newFakeFleet(t, "dev-eu", "prod-us-away")
+	secret, key := &workv1.ManifestWork{}, client.ObjectKey{Namespace: "prod-us-away", Name: "web"} // the fake re-signs this one last
+	testkit.Must(f.t, f.api.Get(t.Context(), key, secret))
 	secret.Labels[dispatch.OwnerUIDLabel], secret.Annotations[dispatch.OwnerAnnotation] = "secret-1", dispatch.SecretOwner+"/shop/db"
-	testkit.Must(w.t, w.api.Update(t.Context(), secret))
-	w.before = func(int) {
-		testkit.Must(w.t, w.api.Get(t.Context(), key, secret))
-		if ring := w.ring(); len(ring.Retired) > 0 && dispatch.SigningEpochOf(secret) != ring.SigningEpoch() {
+	testkit.Must(f.t, f.api.Update(t.Context(), secret))
+	f.before = func(int) {
+		testkit.Must(f.t, f.api.Get(t.Context(), key, secret))
+		if ring := f.ring(); len(ring.Retired) > 0 && dispatch.SigningEpochOf(secret) != ring.SigningEpoch() {
 			t.Fatal("the key was retired before the Secret was re-signed")
 		}
 	}
-	hub := w.hub()
+	hub := f.hub()
 	defer hub.Steps.Close()
-	testkit.Must(w.t, hub.Rotate(t.Context()))
+	testkit.Must(f.t, hub.Rotate(t.Context()))
 }
 
-// Two people who rotate at once get one new key, and both wait for it.
-func TestWhoRotatesTogetherGetsOneKey(t *testing.T) {
-	w := newWorld(t, "dev-eu")
-	other := w.hub()
+func TestConcurrentRotationsShareKey(t *testing.T) {
+	f := newFakeFleet(t, "dev-eu")
+	other := f.hub()
 	defer other.Steps.Close()
-	w.before = func(int) {
-		if w.ring().Next != nil { // the first one has drawn a key, and looks who trusts it
-			w.before = func(int) {}
-			testkit.Must(w.t, other.Rotate(t.Context()))
+	f.before = func(int) {
+		if f.ring().Next != nil { // the first rotation is waiting for clusters to trust its key
+			f.before = func(int) {}
+			testkit.Must(f.t, other.Rotate(t.Context()))
 		}
 	}
-	hub := w.hub()
+	hub := f.hub()
 	defer hub.Steps.Close()
-	testkit.Must(w.t, hub.Rotate(t.Context()))
-	if ring := w.ring(); len(ring.Retired) != 1 || ring.Former != nil || ring.Next != nil {
+	testkit.Must(f.t, hub.Rotate(t.Context()))
+	if ring := f.ring(); len(ring.Retired) != 1 || ring.Former != nil || ring.Next != nil {
 		t.Errorf("the keys are %+v", ring)
 	}
 }
 
-func TestKeysTellWhatEachIsFor(t *testing.T) {
-	w := newWorld(t, "dev-eu")
-	hub := w.hub()
+func TestKeyUses(t *testing.T) {
+	f := newFakeFleet(t, "dev-eu")
+	hub := f.hub()
 	defer hub.Steps.Close()
-	w.idle = true
+	f.idle = true
 	change := func(next func(*sign.Ring) *sign.Ring) *sign.Ring {
-		ring, err := keys.Change(t.Context(), w.api, namespace, next)
-		testkit.Must(w.t, err)
+		ring, err := keys.Change(t.Context(), f.api, namespace, next)
+		testkit.Must(f.t, err)
 		return ring
 	}
 	want := func(want ...Key) {
@@ -197,24 +196,24 @@ func TestKeysTellWhatEachIsFor(t *testing.T) {
 	change((*sign.Ring).Retire)
 	want(Key{second, UseSigns, 0}, Key{first, UseNone, 2})
 	var out bytes.Buffer
-	testkit.Must(w.t, Print(&out, []Key{{first, UseSigns, 2}}))
+	testkit.Must(f.t, Print(&out, []Key{{first, UseSigns, 2}}))
 	if got, want := strings.Fields(out.String()), []string{"KEY", "USE", "WORKS", first, UseSigns, "2"}; !slices.Equal(got, want) {
 		t.Errorf("printed %q", got)
 	}
 }
 
 func TestResign(t *testing.T) {
-	w := newWorld(t, "dev-eu", "prod-us-away")
-	before := w.ring()
-	hub := w.hub()
+	f := newFakeFleet(t, "dev-eu", "prod-us-away")
+	before := f.ring()
+	hub := f.hub()
 	defer hub.Steps.Close()
-	testkit.Must(w.t, hub.Resign(t.Context()))
-	w.check()
-	if ring := w.ring(); ring.SigningEpoch() == before.SigningEpoch() || ring.Signing.ID() != before.Signing.ID() {
+	testkit.Must(f.t, hub.Resign(t.Context()))
+	f.check()
+	if ring := f.ring(); ring.SigningEpoch() == before.SigningEpoch() || ring.Signing.ID() != before.Signing.ID() {
 		t.Errorf("the keys are %+v", ring)
 	}
-	works, err := hub.works(t.Context(), w.ring().SigningEpoch())
+	works, err := hub.works(t.Context(), f.ring().SigningEpoch())
 	if err != nil || len(works) > 1 {
-		t.Errorf("%v, and %d works are not signed anew", err, len(works))
+		t.Errorf("%v, and %d works are not re-signed", err, len(works))
 	}
 }
