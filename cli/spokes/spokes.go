@@ -1,4 +1,5 @@
-// Package spokes reaches the clusters of a fleet from where a person is, with that person's own rights.
+// Package spokes builds client configurations for the clusters of a fleet, with the user's own credentials. Start at
+// Spokes.Config.
 package spokes
 
 import (
@@ -13,26 +14,25 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/connection"
 )
 
-// Options say how clusters are reached.
+// Options configures how to reach clusters.
 type Options struct {
 	// Hub is the context of the hub in the kubeconfig; empty is the current one.
 	Hub string
-	// Contexts of the kubeconfig, by cluster. Any other cluster has the context of its own name.
+	// Contexts maps clusters to kubeconfig contexts. The default is the context with the cluster's name.
 	Contexts map[string]string
-	// Proxy is the URL of the service of OCM's cluster-proxy, which is asked where there is no context. It takes the token that the hub takes.
+	// Proxy is the URL of OCM's cluster-proxy, used for clusters without a context. It accepts the hub's token.
 	Proxy string
-	// ProxyCA is a file with the certificates that the proxy is known by; empty are the machine's.
+	// ProxyCA is the path of the proxy's CA bundle. The default is the system's roots.
 	ProxyCA string
 }
 
-// Spokes reaches clusters.
+// Spokes resolves cluster names to client configurations.
 type Spokes struct {
 	options    Options
 	kubeconfig clientcmdapi.Config
 }
 
-// errNoWay is about a cluster that cannot be reached from here.
-var errNoWay = errors.New("the kubeconfig has no context for it")
+var errNoContext = errors.New("the kubeconfig has no context for it")
 
 // New reads the kubeconfig as kubectl does.
 func New(options Options) (*Spokes, error) {
@@ -43,13 +43,14 @@ func New(options Options) (*Spokes, error) {
 	return &Spokes{options: options, kubeconfig: kubeconfig}, nil
 }
 
-// Config is how a cluster is reached, and the context that kubectl reaches it by, which is empty behind the proxy.
+// Config returns the client configuration and kubeconfig context of a cluster. The context is empty if the proxy is
+// used.
 func (s *Spokes) Config(cluster string) (*rest.Config, string, error) {
 	context, named := s.options.Contexts[cluster]
 	if !named {
 		context = cluster
 	}
-	if _, there := s.kubeconfig.Contexts[context]; there {
+	if _, exists := s.kubeconfig.Contexts[context]; exists {
 		config, err := s.config(context)
 		return config, context, err
 	}
@@ -57,18 +58,18 @@ func (s *Spokes) Config(cluster string) (*rest.Config, string, error) {
 		return nil, "", fmt.Errorf("the kubeconfig has no context %s, which --cluster-context names for it", context)
 	}
 	if s.options.Proxy == "" {
-		return nil, "", errNoWay
+		return nil, "", errNoContext
 	}
 	hub, err := s.config(s.options.Hub)
 	if err != nil {
 		return nil, "", err
 	}
-	behind := rest.AnonymousClientConfig(hub)
-	behind.Host = strings.TrimSuffix(s.options.Proxy, "/") + "/" + cluster
-	behind.TLSClientConfig = rest.TLSClientConfig{CAFile: s.options.ProxyCA}
-	behind.BearerToken, behind.BearerTokenFile, behind.ExecProvider, behind.AuthProvider = hub.BearerToken, hub.BearerTokenFile, hub.ExecProvider, hub.AuthProvider
-	behind.Impersonate = hub.Impersonate
-	return behind, "", nil
+	proxied := rest.AnonymousClientConfig(hub)
+	proxied.Host = strings.TrimSuffix(s.options.Proxy, "/") + "/" + cluster
+	proxied.TLSClientConfig = rest.TLSClientConfig{CAFile: s.options.ProxyCA}
+	proxied.BearerToken, proxied.BearerTokenFile, proxied.ExecProvider, proxied.AuthProvider = hub.BearerToken, hub.BearerTokenFile, hub.ExecProvider, hub.AuthProvider
+	proxied.Impersonate = hub.Impersonate
+	return proxied, "", nil
 }
 
 func (s *Spokes) config(context string) (*rest.Config, error) {

@@ -15,7 +15,7 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
 
-// kubeconfig has a hub with a token, and clusters by these contexts.
+// kubeconfig writes a kubeconfig with a hub and the given contexts, and sets KUBECONFIG.
 func kubeconfig(t *testing.T, contexts ...string) {
 	t.Helper()
 	config := clientcmdapi.NewConfig()
@@ -32,31 +32,31 @@ func kubeconfig(t *testing.T, contexts ...string) {
 	t.Setenv("KUBECONFIG", file)
 }
 
-func TestHowAClusterIsReached(t *testing.T) {
+func TestConfig(t *testing.T) {
 	kubeconfig(t, "dev", "admin@prod")
-	reach, err := New(Options{Contexts: map[string]string{"prod": "admin@prod", "lost": "nowhere"}})
+	clusters, err := New(Options{Contexts: map[string]string{"prod": "admin@prod", "lost": "nowhere"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for cluster, want := range map[string]string{"dev": "https://dev.example dev", "prod": "https://admin@prod.example admin@prod"} {
-		config, context, err := reach.Config(cluster)
+		config, context, err := clusters.Config(cluster)
 		if err != nil || config.Host+" "+context != want {
 			t.Errorf("%s: got %v %s, %v", cluster, config, context, err)
 		}
 	}
-	if _, _, err := reach.Config("test"); !errors.Is(err, errNoWay) {
+	if _, _, err := clusters.Config("test"); !errors.Is(err, errNoContext) {
 		t.Errorf("a cluster without a context: %v", err)
 	}
-	if _, _, err := reach.Config("lost"); err == nil || !strings.Contains(err.Error(), "no context nowhere") {
-		t.Errorf("a context that is not there: %v", err)
+	if _, _, err := clusters.Config("lost"); err == nil || !strings.Contains(err.Error(), "no context nowhere") {
+		t.Errorf("a missing context: %v", err)
 	}
 }
 
-// OCM's cluster-proxy has each cluster below its name, and takes the token of the hub.
-func TestAClusterIsReachedThroughTheProxy(t *testing.T) {
-	asked := ""
+// OCM's cluster-proxy serves each cluster under its name, and accepts the hub's token.
+func TestConfigUsesProxy(t *testing.T) {
+	request := ""
 	proxy := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		asked = r.URL.Path + " " + r.Header.Get("Authorization")
+		request = r.URL.Path + " " + r.Header.Get("Authorization")
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = w.Write([]byte(`{"major":"1"}`))
 	}))
@@ -66,15 +66,15 @@ func TestAClusterIsReachedThroughTheProxy(t *testing.T) {
 		t.Fatal(err)
 	}
 	kubeconfig(t)
-	reach, err := New(Options{Proxy: proxy.URL + "/", ProxyCA: ca})
+	clusters, err := New(Options{Proxy: proxy.URL + "/", ProxyCA: ca})
 	if err != nil {
 		t.Fatal(err)
 	}
-	config, context, err := reach.Config("prod")
+	config, context, err := clusters.Config("prod")
 	if err != nil || context != "" {
 		t.Fatal(context, err)
 	}
-	if _, err := kubernetes.NewForConfigOrDie(config).ServerVersion(); err != nil || asked != "/prod/version Bearer secret" {
-		t.Errorf("it was asked for %q, %v", asked, err)
+	if _, err := kubernetes.NewForConfigOrDie(config).ServerVersion(); err != nil || request != "/prod/version Bearer secret" {
+		t.Errorf("got request %q, %v", request, err)
 	}
 }
