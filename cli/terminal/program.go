@@ -6,13 +6,14 @@ import (
 	"strings"
 )
 
-// Program is how people call this program, for hints of what to type next.
+// Program is the command name to use in hints.
 var Program = program(os.Args[0])
 
-// Namespace and Context are the flags by these names that this program was given, or "". Hints end with them, to reach the same place.
+// Namespace and Context hold the flags of these names from the command line, or "". Hints append them to target the
+// same place.
 var Namespace, Context string
 
-// program is "kubectl wheel" for kubectl's plugin, which has that name with a hyphen.
+// program returns "kubectl wheel" if the binary is the kubectl plugin.
 func program(file string) string {
 	if strings.TrimSuffix(filepath.Base(file), ".exe") == "kubectl-wheel" {
 		return "kubectl wheel"

@@ -5,28 +5,28 @@ import (
 	"time"
 )
 
-// slowAfter is how long people wait without wondering.
+// slowAfter is the delay before progress is shown.
 const slowAfter = 2 * time.Second
 
-// WhileSlow runs a function, and tells on out what is going on where that takes more than two seconds.
+// WhileSlow calls run, and shows progress on out if it takes more than two seconds.
 func WhileSlow(out io.Writer, name string, run func() error) error {
 	return whileSlow(out, slowAfter, name, run)
 }
 
 func whileSlow(out io.Writer, after time.Duration, name string, run func() error) error {
-	ended := make(chan error, 1)
-	go func() { ended <- run() }()
+	result := make(chan error, 1)
+	go func() { result <- run() }()
 	timer := time.NewTimer(after)
 	defer timer.Stop()
 	select {
-	case err := <-ended:
+	case err := <-result:
 		return err
 	case <-timer.C:
 	}
 	steps := NewSteps(out)
 	defer steps.Close()
 	done := steps.Begin(name)
-	err := <-ended
+	err := <-result
 	done(err)
 	return err
 }

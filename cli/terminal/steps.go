@@ -1,4 +1,3 @@
-// Package terminal tells a person what is going on: steps as they end, and what is still under way.
 package terminal
 
 import (
@@ -13,8 +12,8 @@ import (
 	"golang.org/x/term"
 )
 
-// Steps shows steps that may overlap. On a terminal the steps under way are kept on one last line; elsewhere only ends are
-// printed, and what takes long is mentioned now and then.
+// Steps displays the progress of possibly concurrent steps. On a terminal, running steps share a status line. Otherwise
+// it prints completions, and periodic reminders for slow steps.
 type Steps struct {
 	out         io.Writer
 	interactive bool
@@ -22,22 +21,22 @@ type Steps struct {
 
 	mu      sync.Mutex
 	running []*step
-	shown   bool // the last line shows what is under way
+	shown   bool // the status line is visible
 
 	stop chan struct{}
 	done sync.WaitGroup
 }
 
 type step struct {
-	name      string
-	news      string
-	began     time.Time
-	mentioned time.Time
+	name        string
+	status      string
+	started     time.Time
+	lastPrinted time.Time
 }
 
 const (
-	refresh     = 200 * time.Millisecond
-	mentionLong = 10 * time.Second
+	refreshInterval  = 200 * time.Millisecond
+	reminderInterval = 10 * time.Second
 )
 
 // NewSteps starts showing steps on out, until Close.
@@ -56,47 +55,46 @@ func NewSteps(out io.Writer) *Steps {
 	return s
 }
 
-// Close stops showing. Steps that have not ended are forgotten.
+// Close stops the display and discards unfinished steps.
 func (s *Steps) Close() {
 	close(s.stop)
 	s.done.Wait()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.wipe()
+	s.clearLine()
 }
 
-// Begin shows that a step begins. The returned function ends it.
+// Begin starts a step. The returned function ends it.
 func (s *Steps) Begin(name string) (done func(error)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now()
-	this := &step{name: name, began: now, mentioned: now}
-	s.running = append(s.running, this)
-	return func(err error) { s.end(this, err) }
+	current := &step{name: name, started: now, lastPrinted: now}
+	s.running = append(s.running, current)
+	return func(err error) { s.end(current, err) }
 }
 
-// Follow is Begin for a step that has more to say as it goes on: news replaces its line on a terminal and is printed
-// elsewhere.
-func (s *Steps) Follow(name string) (news func(string), done func(error)) {
+// Follow is Begin with status updates. They replace the step's text on a terminal, and are printed as lines otherwise.
+func (s *Steps) Follow(name string) (update func(string), done func(error)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	this := &step{name: name, began: time.Now(), mentioned: time.Now()}
-	s.running = append(s.running, this)
-	news = func(text string) {
+	current := &step{name: name, started: time.Now(), lastPrinted: time.Now()}
+	s.running = append(s.running, current)
+	update = func(text string) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if text == this.news {
+		if text == current.status {
 			return
 		}
-		this.news, this.mentioned = text, time.Now()
+		current.status, current.lastPrinted = text, time.Now()
 		if !s.interactive {
-			fmt.Fprintf(s.out, "    %6s  %s\n", seconds(time.Since(this.began)), text)
+			fmt.Fprintf(s.out, "    %6s  %s\n", seconds(time.Since(current.started)), text)
 		}
 	}
-	return news, func(err error) { s.end(this, err) }
+	return update, func(err error) { s.end(current, err) }
 }
 
-// Run is Begin, the function and its end.
+// Run calls run as a step.
 func (s *Steps) Run(name string, run func() error) error {
 	done := s.Begin(name)
 	err := run()
@@ -108,24 +106,24 @@ func (s *Steps) Run(name string, run func() error) error {
 func (s *Steps) Printf(format string, args ...any) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.wipe()
+	s.clearLine()
 	fmt.Fprintf(s.out, format, args...)
 }
 
-func (s *Steps) end(this *step, err error) {
+func (s *Steps) end(current *step, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.running = slices.DeleteFunc(s.running, func(other *step) bool { return other == this })
-	s.wipe()
+	s.running = slices.DeleteFunc(s.running, func(other *step) bool { return other == current })
+	s.clearLine()
 	mark := "✓"
 	if err != nil {
 		mark = "✗"
 	}
-	fmt.Fprintf(s.out, "  %s %s (%s)\n", mark, this.name, seconds(time.Since(this.began)))
+	fmt.Fprintf(s.out, "  %s %s (%s)\n", mark, current.name, seconds(time.Since(current.started)))
 }
 
 func (s *Steps) tick() {
-	ticker := time.NewTicker(refresh)
+	ticker := time.NewTicker(refreshInterval)
 	defer ticker.Stop()
 	for {
 		select {
@@ -137,44 +135,44 @@ func (s *Steps) tick() {
 	}
 }
 
-// show redraws the last line on a terminal, and elsewhere mentions what takes long.
+// show redraws the status line on a terminal, and otherwise prints reminders for slow steps.
 func (s *Steps) show(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.interactive {
-		s.wipe()
-		if line := s.underWay(now); line != "" {
+		s.clearLine()
+		if line := s.statusLine(now); line != "" {
 			fmt.Fprint(s.out, line)
 			s.shown = true
 		}
 		return
 	}
-	for _, this := range s.running {
-		if now.Sub(this.mentioned) >= mentionLong {
-			this.mentioned = now
-			fmt.Fprintf(s.out, "  … %s (%s so far)\n", this.name, seconds(now.Sub(this.began)))
+	for _, current := range s.running {
+		if now.Sub(current.lastPrinted) >= reminderInterval {
+			current.lastPrinted = now
+			fmt.Fprintf(s.out, "  … %s (%s so far)\n", current.name, seconds(now.Sub(current.started)))
 		}
 	}
 }
 
-func (s *Steps) underWay(now time.Time) string {
+func (s *Steps) statusLine(now time.Time) string {
 	if len(s.running) == 0 {
 		return ""
 	}
 	names := make([]string, 0, len(s.running))
-	for _, this := range s.running {
-		if this.news != "" {
-			names = append(names, this.name+": "+this.news)
+	for _, current := range s.running {
+		if current.status != "" {
+			names = append(names, current.name+": "+current.status)
 		} else {
-			names = append(names, this.name)
+			names = append(names, current.name)
 		}
 	}
-	line := []rune(fmt.Sprintf("  … %s (%s)", strings.Join(names, ", "), seconds(now.Sub(s.running[0].began))))
+	line := []rune(fmt.Sprintf("  … %s (%s)", strings.Join(names, ", "), seconds(now.Sub(s.running[0].started))))
 	return string(line[:min(len(line), max(s.width()-1, 20))])
 }
 
-// wipe clears the last line, if it shows what is under way.
-func (s *Steps) wipe() {
+// clearLine erases the status line, if it is visible.
+func (s *Steps) clearLine() {
 	if s.shown {
 		fmt.Fprint(s.out, "\r\033[K")
 		s.shown = false

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestStepsTellHowTheyEnded(t *testing.T) {
+func TestStepsPrintResults(t *testing.T) {
 	var out bytes.Buffer
 	steps := NewSteps(&out)
 	first, second := steps.Begin("hub"), steps.Begin("spoke")
@@ -27,7 +27,7 @@ func TestStepsTellHowTheyEnded(t *testing.T) {
 	}
 }
 
-func TestLongStepsAreMentionedOutsideATerminal(t *testing.T) {
+func TestSlowStepReminders(t *testing.T) {
 	var out bytes.Buffer
 	s := &Steps{out: &out, width: func() int { return 80 }}
 	s.Begin("a long build")
@@ -43,10 +43,10 @@ func TestLongStepsAreMentionedOutsideATerminal(t *testing.T) {
 	}
 }
 
-func TestTheLastLineFitsTheTerminal(t *testing.T) {
+func TestStatusLineFitsTerminal(t *testing.T) {
 	s := &Steps{width: func() int { return 30 }}
 	s.Begin(strings.Repeat("x", 100))
-	if got := []rune(s.underWay(time.Now())); len(got) != 29 {
+	if got := []rune(s.statusLine(time.Now())); len(got) != 29 {
 		t.Errorf("the line has %d columns on a terminal of 30: %q", len(got), string(got))
 	}
 }

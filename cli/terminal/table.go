@@ -11,11 +11,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 )
 
-// Table writes rows in columns, the first one as their head. On a terminal no line is longer than it is wide; elsewhere nothing
-// is left out.
+// Table writes rows in columns, with the first as the header. Lines are truncated only on a terminal.
 func Table(out io.Writer, rows [][]string) error { return NewColumns(out).Write(rows) }
 
-// Columns writes a table of which some rows come later.
+// Columns writes a table incrementally.
 type Columns struct {
 	out     io.Writer
 	width   int
@@ -24,7 +23,7 @@ type Columns struct {
 	begun   bool
 }
 
-// NewColumns begins a table.
+// NewColumns returns a Columns that writes to out.
 func NewColumns(out io.Writer) *Columns { return newColumns(out, Width(out)) }
 
 func newColumns(out io.Writer, width int) *Columns {
@@ -33,10 +32,10 @@ func newColumns(out io.Writer, width int) *Columns {
 	return table
 }
 
-// Begun tells whether anything was written.
+// Begun reports whether anything was written.
 func (c *Columns) Begun() bool { return c.begun }
 
-// Write writes rows below those before, in columns that are at least as wide.
+// Write appends rows. Columns never get narrower than in earlier calls.
 func (c *Columns) Write(rows [][]string) error {
 	c.begun = true
 	for _, row := range rows {
@@ -58,13 +57,13 @@ func (c *Columns) Write(rows [][]string) error {
 	return nil
 }
 
-// cell is Clean but for the lines of a tree before the text.
+// cell applies Clean, but preserves a tree-drawing prefix.
 func cell(text string) string {
 	rest := strings.TrimLeft(text, " │├└─")
 	return text[:len(text)-len(rest)] + Clean(rest)
 }
 
-// Age is the time since, as kubectl writes it, or "-" where there is none.
+// Age formats the elapsed time like kubectl, or returns "-" for the zero time.
 func Age(since, now time.Time) string {
 	if since.IsZero() {
 		return "-"

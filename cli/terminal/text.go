@@ -11,8 +11,8 @@ import (
 	"golang.org/x/term"
 )
 
-// Clean is text on one line, without anything that a terminal would act upon: what definitions, properties and pods say may
-// hold escape codes, and characters that turn the reading direction.
+// Clean returns text on one line, without control characters. Text from definitions, properties and pods may contain
+// escape sequences or bidirectional overrides.
 func Clean(text string) string {
 	return strings.Join(strings.Fields(strings.Map(printable, text)), " ")
 }
@@ -27,7 +27,8 @@ func printable(r rune) rune {
 	return utf8.RuneError
 }
 
-// Printable is out where programs read it, which get what there is. On a terminal it leaves out what that would act upon, and keeps lines.
+// Printable wraps a terminal to replace control characters other than newlines and tabs. Any other writer is returned
+// unchanged.
 func Printable(out io.Writer) io.Writer {
 	if Width(out) == 0 {
 		return out
@@ -42,7 +43,7 @@ func (c cleaner) Write(text []byte) (int, error) {
 	return len(text), err
 }
 
-// Cut is text in at most width columns. A width of 0 or less cuts nothing.
+// Cut truncates text to width columns. A width of 0 or less disables it.
 func Cut(text string, width int) string {
 	if width <= 0 || utf8.RuneCountInString(text) <= width {
 		return text
@@ -50,7 +51,7 @@ func Cut(text string, width int) string {
 	return string([]rune(text)[:width-1]) + "…"
 }
 
-// Width is how many columns out has, or 0 where it is no terminal.
+// Width returns the width of out, or 0 if it is not a terminal.
 func Width(out io.Writer) int {
 	file, ok := out.(*os.File)
 	if !ok || !term.IsTerminal(int(file.Fd())) {

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-func TestNothingThatATerminalActsUponIsLeft(t *testing.T) {
-	for given, want := range map[string]string{
+func TestClean(t *testing.T) {
+	for input, want := range map[string]string{
 		"plain text, größer, 文字":     "plain text, größer, 文字",
 		"two\nlines\tand\r\n tabs  ": "two lines and tabs",
 		"\x1b[31mred\x1b[0m":         "\uFFFD[31mred\uFFFD[0m",
@@ -18,23 +18,23 @@ func TestNothingThatATerminalActsUponIsLeft(t *testing.T) {
 		"broken \xff\xfe":            "broken \uFFFD\uFFFD",
 		"":                           "",
 	} {
-		if got := Clean(given); got != want {
-			t.Errorf("%q: got %q, want %q", given, got, want)
+		if got := Clean(input); got != want {
+			t.Errorf("%q: got %q, want %q", input, got, want)
 		}
 	}
 }
 
-func TestLinesStayWhereATerminalGetsThem(t *testing.T) {
+func TestPrintableKeepsLines(t *testing.T) {
 	var out bytes.Buffer
 	if _, err := (cleaner{&out}).Write([]byte("a:\n\tb: 文\r\x1b[2J\n")); err != nil || out.String() != "a:\n\tb: 文 \uFFFD[2J\n" {
 		t.Errorf("got %q, %v", out.String(), err)
 	}
 	if Printable(&out) != &out {
-		t.Error("a program does not get what there is")
+		t.Error("a non-terminal writer was wrapped")
 	}
 }
 
-func TestTablesFitATerminalAndAreWholeElsewhere(t *testing.T) {
+func TestTableTruncatesOnlyOnTerminal(t *testing.T) {
 	rows := [][]string{{"NAME", "MESSAGE"}, {"größer", strings.Repeat("x", 50)}, {"b", ""}}
 	for width, want := range map[int]string{
 		0:  "NAME     MESSAGE\ngrößer   " + strings.Repeat("x", 50) + "\nb\n",
@@ -47,7 +47,7 @@ func TestTablesFitATerminalAndAreWholeElsewhere(t *testing.T) {
 	}
 }
 
-func TestACellHoldsNothingThatATerminalActsUpon(t *testing.T) {
+func TestTableCleansCells(t *testing.T) {
 	var out bytes.Buffer
 	rows := [][]string{{"OBJECT", "MESSAGE"}, {"│  └─ Pod \x1b[2Ja", "two\n\tlines\u202e"}}
 	if err := Table(&out, rows); err != nil || out.String() != "OBJECT            MESSAGE\n│  └─ Pod \uFFFD[2Ja   two lines\uFFFD\n" {
@@ -55,7 +55,7 @@ func TestACellHoldsNothingThatATerminalActsUpon(t *testing.T) {
 	}
 }
 
-func TestOnlyWhatTakesLongIsToldOf(t *testing.T) {
+func TestWhileSlow(t *testing.T) {
 	var out bytes.Buffer
 	failure := errors.New("no")
 	if err := whileSlow(&out, time.Hour, "reading", func() error { return failure }); !errors.Is(err, failure) || out.Len() > 0 {
