@@ -21,25 +21,25 @@ import (
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 )
 
-// shipped is what a cluster was sent.
+// shipped is the release that was delivered to a cluster.
 type shipped struct {
 	release *unstructured.Unstructured
 	running vald.Running
 }
 
-// Diff compares what a file would bring to each cluster with what the hub has sent there, and returns a text for each cluster that
+// Diff compares the releases built from a file with the delivered ones. It returns a diff for each cluster that
 // differs, in a stable order.
 func Diff(ctx context.Context, hubClient client.Client, options Options) (differences, warnings []string, err error) {
 	vor, err := readRelease(ctx, options.File)
 	if err != nil {
 		return nil, nil, err
 	}
-	there, err := listShipped(ctx, hubClient, vor)
+	delivered, err := listShipped(ctx, hubClient, vor)
 	if err != nil {
 		return nil, nil, err
 	}
 	built, warnings, err := options.build(vor, func(capability vald.Capability) {
-		for cluster, sent := range there {
+		for cluster, sent := range delivered {
 			capability[cluster] = sent.running.Pools
 		}
 	})
@@ -49,10 +49,10 @@ func Diff(ctx context.Context, hubClient client.Client, options Options) (differ
 	if clusters := vald.CheckClusters(vor); clusters.Status != metav1.ConditionTrue {
 		return nil, append(warnings, "the hub changes nothing yet: "+clusters.Message), nil
 	}
-	stays := map[string]bool{}
+	desired := map[string]bool{}
 	for _, release := range built.Releases {
-		stays[release.Cluster] = true
-		text, err := difference(release, there[release.Cluster])
+		desired[release.Cluster] = true
+		text, err := difference(release, delivered[release.Cluster])
 		if err != nil {
 			warnings = append(warnings, fmt.Sprintf("cluster %s stays as it is: %v", release.Cluster, err))
 			continue
@@ -61,9 +61,9 @@ func Diff(ctx context.Context, hubClient client.Client, options Options) (differ
 			differences = append(differences, text)
 		}
 	}
-	for _, cluster := range slices.Sorted(maps.Keys(there)) {
-		if !stays[cluster] {
-			differences = append(differences, fmt.Sprintf("cluster %s: ValdRelease %s is removed", cluster, there[cluster].release.GetName()))
+	for _, cluster := range slices.Sorted(maps.Keys(delivered)) {
+		if !desired[cluster] {
+			differences = append(differences, fmt.Sprintf("cluster %s: ValdRelease %s is removed", cluster, delivered[cluster].release.GetName()))
 		}
 	}
 	return differences, warnings, nil
@@ -71,13 +71,13 @@ func Diff(ctx context.Context, hubClient client.Client, options Options) (differ
 
 // listShipped reads the works of the ValdOperatorRelease that has the name of vor on the hub, by cluster.
 func listShipped(ctx context.Context, hubClient client.Client, vor *valdv1.ValdOperatorRelease) (map[string]*shipped, error) {
-	live, there := &valdv1.ValdOperatorRelease{}, map[string]*shipped{}
+	live, delivered := &valdv1.ValdOperatorRelease{}, map[string]*shipped{}
 	err := hubClient.Get(ctx, types.NamespacedName{Namespace: vor.Namespace, Name: vor.Name}, live)
 	if client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("reading ValdOperatorRelease %s/%s: %w", vor.Namespace, vor.Name, err)
 	}
 	if err != nil {
-		return there, nil // the hub has none of it yet
+		return delivered, nil // nothing was delivered yet
 	}
 	works := &workv1.ManifestWorkList{}
 	if err := hubClient.List(ctx, works, client.MatchingLabels{dispatch.OwnerUIDLabel: string(live.UID)}); err != nil {
@@ -91,14 +91,15 @@ func listShipped(ctx context.Context, hubClient client.Client, vor *valdv1.ValdO
 				return nil, fmt.Errorf("reading work %s/%s: %w", work.Namespace, work.Name, err)
 			}
 			if release.GetKind() == "ValdRelease" {
-				there[work.Namespace] = &shipped{release, vald.RunningOf(work.Annotations)}
+				delivered[work.Namespace] = &shipped{release, vald.RunningOf(work.Annotations)}
 			}
 		}
 	}
-	return there, nil
+	return delivered, nil
 }
 
-// difference is empty where the cluster has the release already. The error says why the cluster keeps what it has.
+// difference returns the diff for one cluster, or "" if it is up to date. An error means that the cluster keeps its
+// current release.
 func difference(release vald.Release, sent *shipped) (string, error) {
 	if sent == nil {
 		if release.Waits != "" {
@@ -110,14 +111,14 @@ func difference(release vald.Release, sent *shipped) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	before, after, err := written(sent.release.Object, next.Object.Object)
+	before, after, err := yamlLines(sent.release.Object, next.Object.Object)
 	if err != nil || slices.Equal(before, after) {
 		return "", err
 	}
 	return fmt.Sprintf("--- cluster %s\n+++ file\n%s", release.Cluster, strings.Join(offline.Difference(before, after), "\n")), nil
 }
 
-func written(first, second map[string]any) (before, after []string, err error) {
+func yamlLines(first, second map[string]any) (before, after []string, err error) {
 	lines := func(object map[string]any) []string {
 		text, failure := yaml.Marshal(object)
 		if failure != nil {

@@ -29,21 +29,21 @@ func file(t *testing.T, replace ...string) string {
 	return path
 }
 
-// sent is a hub that has sent what the example renders, to as many clusters as are asked for.
-func sent(t *testing.T, clusters int) client.Client {
+// hubWithWorks returns a fake hub that has delivered the example to the given number of clusters.
+func hubWithWorks(t *testing.T, clusters int) client.Client {
 	t.Helper()
 	rendered, err := Render(t.Context(), Options{File: file(t)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	objects := []client.Object{&valdv1.ValdOperatorRelease{ObjectMeta: metav1.ObjectMeta{Namespace: "search", Name: "search", UID: "uid-1"}}}
-	for _, one := range rendered.Clusters[:clusters] {
-		raw, err := json.Marshal(one.Objects[0])
+	for _, cluster := range rendered.Clusters[:clusters] {
+		raw, err := json.Marshal(cluster.Objects[0])
 		if err != nil {
 			t.Fatal(err)
 		}
 		work := &workv1.ManifestWork{ObjectMeta: metav1.ObjectMeta{
-			Namespace: one.Cluster, Name: "vald", Labels: map[string]string{dispatch.OwnerUIDLabel: "uid-1"},
+			Namespace: cluster.Cluster, Name: "vald", Labels: map[string]string{dispatch.OwnerUIDLabel: "uid-1"},
 			Annotations: map[string]string{"vald.wheelwright.dev/agent-pool": "true"},
 		}}
 		work.Spec.Workload.Manifests = []workv1.Manifest{{RawExtension: runtime.RawExtension{Raw: bytes.Clone(raw)}}}
@@ -64,12 +64,12 @@ func TestDiff(t *testing.T) {
 	}{
 		"nothing":         {2, file(t), nil},
 		"a new cluster":   {1, file(t), []string{"cluster dev-eu: ValdRelease search-dev-eu is new"}},
-		"a cluster less":  {2, file(t, "role: standby\n      type: cloud\n      active: true", "role: standby\n      type: cloud\n      active: false"), []string{"cluster dev-eu: ValdRelease search-dev-eu is removed"}},
+		"removed cluster": {2, file(t, "role: standby\n      type: cloud\n      active: true", "role: standby\n      type: cloud\n      active: false"), []string{"cluster dev-eu: ValdRelease search-dev-eu is removed"}},
 		"another value":   {2, file(t, "dimension: 784", "dimension: 785"), []string{"+       dimension: 785", "+       dimension: 785"}},
 		"another name":    {2, file(t, "name: search", "name: other"), []string{"is new", "is new"}},
 		"more nodes here": {2, file(t, "replicas: 3", "replicas: 30"), nil},
 	} {
-		found, warnings, err := Diff(t.Context(), sent(t, tc.clusters), Options{File: tc.file})
+		found, warnings, err := Diff(t.Context(), hubWithWorks(t, tc.clusters), Options{File: tc.file})
 		if err != nil || len(warnings) > 0 || len(found) != len(tc.want) {
 			t.Errorf("%s: got %d differences, warnings %q, %v: %s", name, len(found), warnings, err, strings.Join(found, "\n"))
 			continue
@@ -80,11 +80,11 @@ func TestDiff(t *testing.T) {
 			}
 		}
 	}
-	// Before every cluster has an id, the hub delivers nothing and takes nothing away.
+	// Until every cluster has an ID, the hub neither delivers nor removes anything.
 	for name, changed := range map[string]string{
 		"no entry of spec.infrastructure is active": file(t, "active: true", "active: false"), `has id ""`: file(t, "id: dev-eu", `id: ""`),
 	} {
-		found, warnings, err := Diff(t.Context(), sent(t, 2), Options{File: changed})
+		found, warnings, err := Diff(t.Context(), hubWithWorks(t, 2), Options{File: changed})
 		if err != nil || len(found) > 0 || len(warnings) != 1 || !strings.Contains(warnings[0], name) {
 			t.Errorf("%s: got %q, warnings %q, %v", name, found, warnings, err)
 		}

@@ -9,9 +9,9 @@ import (
 	"wheelwright.dev/wheelwright/hub/vald"
 )
 
-// readEnvironment reads lines of the form NAME=value, as container runtimes do: what stands behind the first = is the value, with
-// quotes and all. Empty lines, and those that begin with #, say nothing. Without a file there are no variables.
-// It also accepts what editors and shells add: a byte order mark, CR line ends, "export" and spaces around the =.
+// readEnvironment reads NAME=value lines like a container runtime: everything after the first = is the value, including
+// quotes. It skips empty lines and comments, and tolerates a byte order mark, CR line endings, "export" and spaces
+// around the =. An empty file name yields no variables.
 func readEnvironment(file string) (variables map[string]string, warnings []string, err error) {
 	if file == "" {
 		return nil, nil, nil

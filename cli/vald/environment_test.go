@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestEnvironmentFilesAreReadAsEditorsAndShellsWriteThem(t *testing.T) {
+func TestReadEnvironmentFormats(t *testing.T) {
 	for _, text := range []string{
 		"\ufeffDEFAULT_STORAGE_CLASS=fast\r\n", "# comment\rDEFAULT_STORAGE_CLASS=fast\r", "export DEFAULT_STORAGE_CLASS=fast", "DEFAULT_STORAGE_CLASS = fast\n",
 	} {
@@ -15,7 +15,7 @@ func TestEnvironmentFilesAreReadAsEditorsAndShellsWriteThem(t *testing.T) {
 			t.Fatal(err)
 		}
 		if variables, warnings, err := readEnvironment(file); err != nil || len(warnings) > 0 || variables["DEFAULT_STORAGE_CLASS"] != "fast" {
-			t.Errorf("%q gives %v, %v, %v", text, variables, warnings, err)
+			t.Errorf("%q: got %v, %v, %v", text, variables, warnings, err)
 		}
 	}
 }

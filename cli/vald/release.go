@@ -12,7 +12,7 @@ import (
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 )
 
-// readRelease reads a ValdOperatorRelease and refuses what an API server would refuse.
+// readRelease reads a ValdOperatorRelease and validates it like an API server.
 func readRelease(ctx context.Context, file string) (*valdv1.ValdOperatorRelease, error) {
 	content, err := offline.ReadJSON(ctx, file)
 	if err != nil {

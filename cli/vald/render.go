@@ -1,4 +1,3 @@
-// Package vald shows what a ValdOperatorRelease brings to its clusters, without any of them.
 package vald
 
 import (
@@ -13,31 +12,31 @@ import (
 	"wheelwright.dev/wheelwright/shared/nodepool"
 )
 
-// Options of a rendering.
+// Options configures Render and Diff.
 type Options struct {
 	// File of the ValdOperatorRelease.
 	File string
-	// Environment is a file with variables of the hub; without one they have their defaults.
+	// Environment is an optional file with the hub's environment variables.
 	Environment string
-	// Capability are the node pools that every cluster has: general, agent or both. None stands for all of them.
+	// Capability lists the node pools of every cluster: general, agent or both. The default is both.
 	Capability []string
 }
 
 // Result is what would be delivered.
 type Result struct {
 	Clusters []Cluster
-	// Warnings are the hub's, and what would keep it from delivering.
+	// Warnings holds the hub's warnings, and anything that would block delivery.
 	Warnings []string
 }
 
-// Cluster is what one cluster gets.
+// Cluster holds the objects for one cluster.
 type Cluster struct {
-	// Cluster is its id.
+	// Cluster is the cluster's ID.
 	Cluster string           `json:"cluster"`
 	Objects []map[string]any `json:"objects"`
 }
 
-// Render builds from files alone what the hub builds.
+// Render builds the same objects as the hub, from files alone.
 func Render(ctx context.Context, options Options) (*Result, error) {
 	vor, err := readRelease(ctx, options.File)
 	if err != nil {
@@ -61,9 +60,8 @@ func Render(ctx context.Context, options Options) (*Result, error) {
 	return result, nil
 }
 
-// build does what the hub does with its variables. What is known of single clusters goes over the capability that all of them are said
-// to have.
-func (o Options) build(vor *valdv1.ValdOperatorRelease, known func(vald.Capability)) (*vald.Built, []string, error) {
+// build runs the hub's builder. override can replace the assumed capability of individual clusters.
+func (o Options) build(vor *valdv1.ValdOperatorRelease, override func(vald.Capability)) (*vald.Built, []string, error) {
 	variables, warnings, err := readEnvironment(o.Environment)
 	if err != nil {
 		return nil, nil, err
@@ -76,7 +74,7 @@ func (o Options) build(vor *valdv1.ValdOperatorRelease, known func(vald.Capabili
 	if err != nil {
 		return nil, nil, err
 	}
-	known(capability)
+	override(capability)
 	built, err := vald.Build(vor, config, capability)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", o.File, err)
@@ -84,7 +82,7 @@ func (o Options) build(vor *valdv1.ValdOperatorRelease, known func(vald.Capabili
 	return built, append(warnings, built.Warnings...), nil
 }
 
-// capabilityOf gives every cluster the same pools.
+// capabilityOf assigns the same pools to every cluster.
 func capabilityOf(vor *valdv1.ValdOperatorRelease, config *vald.Config, names []string) (vald.Capability, error) {
 	if len(names) == 0 {
 		if config.RequireNodePoolMatch {

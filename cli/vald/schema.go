@@ -19,14 +19,14 @@ import (
 	"wheelwright.dev/wheelwright/manifests"
 )
 
-// definition is that of the kind, as it is installed on the hub.
+// definition holds the validators of the ValdOperatorRelease CRD.
 type definition struct {
 	fields *schema.Structural
 	values validation.SchemaValidator
 	rules  *cel.Validator
 }
 
-// installedDefinition finds the definition among all that is installed.
+// installedDefinition finds the CRD in the embedded manifests.
 func installedDefinition() (*apiextensionsv1.CustomResourceDefinition, error) {
 	const name = "valdoperatorreleases.vald.vdaas.org"
 	files, err := fs.Glob(manifests.FS, "*/*.yaml")
@@ -68,16 +68,15 @@ func loadDefinition() (*definition, error) {
 	return &definition{fields: fields, values: values, rules: cel.NewValidator(fields, true, celconfig.PerCallLimit)}, nil
 }
 
-// check holds an object against the definition in the way of an API server, and says the same. Fields that the kind does not have
-// are refused as kubectl refuses them.
+// check validates an object like an API server, with the same messages. It rejects unknown fields like kubectl.
 func (d *definition) check(ctx context.Context, object map[string]any) error {
 	unknown := pruning.PruneWithOptions(object, d.fields, true, schema.UnknownFieldPathOptions{TrackUnknownFieldPaths: true})
 	if len(unknown) > 0 {
 		return fmt.Errorf("there is no field %s", strings.Join(unknown, ", "))
 	}
-	if wrong := validation.ValidateCustomResource(nil, object, d.values); len(wrong) > 0 {
-		return wrong.ToAggregate()
+	if errs := validation.ValidateCustomResource(nil, object, d.values); len(errs) > 0 {
+		return errs.ToAggregate()
 	}
-	wrong, _ := d.rules.Validate(ctx, nil, d.fields, object, nil, celconfig.RuntimeCELCostBudget)
-	return wrong.ToAggregate()
+	errs, _ := d.rules.Validate(ctx, nil, d.fields, object, nil, celconfig.RuntimeCELCostBudget)
+	return errs.ToAggregate()
 }
