@@ -1,4 +1,4 @@
-// Package versions tells which versions of Wheelwright a fleet runs.
+// Package versions reports the Wheelwright versions that a fleet runs, and their skew. Start at Versions.Read.
 package versions
 
 import (
@@ -20,7 +20,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/version"
 )
 
-// Versions of the programs of a fleet.
+// Versions holds the versions of the client, the hub and the agents.
 type Versions struct {
 	Client string `json:"client"`
 	Hub    string `json:"hub,omitempty"`
@@ -30,7 +30,7 @@ type Versions struct {
 
 const deployment = "wheelwright-hub"
 
-// Read asks the hub for all but the client's. Its own version is the tag of its image; agents tell theirs by a ClusterClaim.
+// Read fills in the hub's version from its image tag, and the agents' versions from their ClusterClaims.
 func (v *Versions) Read(ctx context.Context, hubClient client.Reader, namespace string) error {
 	manager := &appsv1.Deployment{}
 	err := hubClient.Get(ctx, client.ObjectKey{Namespace: namespace, Name: deployment}, manager)
@@ -55,7 +55,7 @@ func (v *Versions) Read(ctx context.Context, hubClient client.Reader, namespace 
 	return nil
 }
 
-// tag of the manager's image, or "unknown" where a digest alone names it.
+// tag returns the manager's image tag, or "unknown" if it has only a digest.
 func tag(manager *appsv1.Deployment) string {
 	for _, container := range manager.Spec.Template.Spec.Containers {
 		image, _, _ := strings.Cut(container.Image, "@")
@@ -66,14 +66,14 @@ func tag(manager *appsv1.Deployment) string {
 	return "unknown"
 }
 
-// Warnings are about programs that are more than a minor version away from the hub.
+// Warnings reports programs that are more than one minor version away from the hub.
 func (v *Versions) Warnings() []string {
 	var warnings []string
-	if apart(v.Client, v.Hub) {
+	if exceedsSkew(v.Client, v.Hub) {
 		warnings = append(warnings, fmt.Sprintf("this client is %s and the hub %s, more than a minor version apart: use a client of the hub's version", v.Client, v.Hub))
 	}
 	for agent, clusters := range v.byAgent() {
-		if apart(agent, v.Hub) {
+		if exceedsSkew(agent, v.Hub) {
 			warnings = append(warnings, fmt.Sprintf("the agent is %s on %s and the hub %s, more than a minor version apart: upgrade the older one", agent, strings.Join(clusters, ", "), v.Hub))
 		}
 	}
@@ -81,8 +81,8 @@ func (v *Versions) Warnings() []string {
 	return warnings
 }
 
-// apart is false where a version, such as dev, says nothing of its age.
-func apart(first, second string) bool {
+// exceedsSkew returns false for non-semantic versions, such as dev.
+func exceedsSkew(first, second string) bool {
 	a, errA := semver.ParseSemantic(first)
 	b, errB := semver.ParseSemantic(second)
 	if errA != nil || errB != nil {

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestWhatIsTooFarApart(t *testing.T) {
+func TestSkewWarnings(t *testing.T) {
 	for _, tc := range []struct {
 		client, hub, agent string
 		want               []string
