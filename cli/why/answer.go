@@ -18,7 +18,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Answer is what a Component waits for, and what to do.
+// Answer explains the state of a Component, and suggests a next step.
 type Answer struct {
 	Namespace string `json:"namespace"`
 	Component string `json:"component"`
@@ -27,13 +27,13 @@ type Answer struct {
 	Reason string `json:"reason"`
 	// Because is one sentence.
 	Because string `json:"because"`
-	// Next is what to type or do.
+	// Next is the suggested command or action.
 	Next string `json:"next"`
-	// Through are the Components that the cause was found through, as namespace/name: the last one is where to act.
+	// Through is the chain of Components that leads to the cause, as namespace/name. The last one needs the fix.
 	Through []string `json:"through,omitempty"`
 }
 
-// Print writes the sentence, and a line with what to do.
+// Print writes the explanation and the next step.
 func (a *Answer) Print(out io.Writer) error { return printAnswer(out, a.Because, a.Next) }
 
 func printAnswer(out io.Writer, because, next string) error {
@@ -48,39 +48,39 @@ func printAnswer(out io.Writer, because, next string) error {
 type finding struct {
 	healthy bool
 	reason  string
-	// because goes on from the name of the Component.
+	// because continues a sentence that starts with the Component's name.
 	because string
 	next    string
 	through []string
 }
 
-// maxDetail keeps what others say within a sentence that a person reads.
+// maxDetail limits the length of quoted messages.
 const maxDetail = 600
 
-// detail is what somebody says, ready to be part of a sentence.
+// detail sanitizes and truncates a message for use within a sentence.
 func detail(text string) string {
-	if strings.Contains(text, permission.ClusterAdminValue) { // it ends in a fix, which must stay whole
+	if strings.Contains(text, permission.ClusterAdminValue) { // do not truncate the fix at its end
 		return strings.TrimRight(diagnosis.Bound(terminal.Clean(text)), ". ")
 	}
 	return strings.TrimRight(terminal.Cut(terminal.Clean(text), maxDetail), ". ")
 }
 
-// subject is a Component that is asked about.
+// subject is the Component being explained.
 type subject struct {
 	*live.Node
-	// path are the Components that lead to it.
+	// path is the chain of Components that led to it.
 	path []client.ObjectKey
 	*Facts
 }
 
 func (s *subject) key() client.ObjectKey { return client.ObjectKeyFromObject(s.Component) }
 
-// condition is that of a type, which is Unknown where nothing is said, or no more than that another one is not True.
+// condition returns a condition by type. It is Unknown if it is absent or only refers to another condition.
 func (s *subject) condition(typ string) metav1.Condition {
 	skipped := s.Component.Status.SkippedConditions
-	for _, one := range s.Component.Status.Conditions {
-		if one.Type == typ && !slices.Contains(skipped, typ) && (len(skipped) > 0 || !legacy.IsReferral(one.Message)) {
-			return one
+	for _, cond := range s.Component.Status.Conditions {
+		if cond.Type == typ && !slices.Contains(skipped, typ) && (len(skipped) > 0 || !legacy.IsReferral(cond.Message)) {
+			return cond
 		}
 	}
 	return metav1.Condition{Type: typ, Status: metav1.ConditionUnknown}
@@ -88,46 +88,46 @@ func (s *subject) condition(typ string) metav1.Condition {
 
 // Explain finds the answer. It is pure.
 func Explain(facts Facts) Answer {
-	asked := &subject{Node: facts.Tree, Facts: &facts}
-	found := asked.explain()
+	root := &subject{Node: facts.Tree, Facts: &facts}
+	found := root.explain()
 	return Answer{
-		Namespace: asked.Namespace, Component: asked.Name,
+		Namespace: root.Namespace, Component: root.Name,
 		Healthy: found.healthy, Reason: terminal.Clean(found.reason),
-		Because: fmt.Sprintf("Component %s %s.", asked.key(), found.because),
+		Because: fmt.Sprintf("Component %s %s.", root.key(), found.because),
 		Next:    found.next, Through: found.through,
 	}
 }
 
-// explain asks one question after the other; the first one that has an answer is what matters.
+// explain runs the checks in order, and returns the first finding.
 func (s *subject) explain() *finding {
-	for _, question := range []func() *finding{
-		s.unanswered, s.deleting, s.healthy, s.refused, s.waiting, s.notRendered, s.workflowStopped, s.notApplied, s.unhealthy,
+	for _, check := range []func() *finding{
+		s.notObserved, s.deleting, s.healthy, s.refused, s.waiting, s.notRendered, s.workflowStopped, s.notApplied, s.unhealthy,
 	} {
-		if found := question(); found != nil {
+		if found := check(); found != nil {
 			return found
 		}
 	}
 	return s.unready()
 }
 
-// through is a finding about another Component that this one waits for.
-func (s *subject) through(node *live.Node, how string) *finding {
+// through explains another Component that this one waits for.
+func (s *subject) through(node *live.Node, relation string) *finding {
 	key := client.ObjectKeyFromObject(node.Component)
 	path := append(slices.Clone(s.path), s.key())
-	if at := slices.Index(path, key); at >= 0 {
-		return s.circle(path[at:])
+	if index := slices.Index(path, key); index >= 0 {
+		return s.cycle(path[index:])
 	}
 	found := (&subject{Node: node, path: path, Facts: s.Facts}).explain()
 	return &finding{
 		reason:  found.reason,
-		because: fmt.Sprintf("%s Component %s, which %s", how, key, found.because),
+		because: fmt.Sprintf("%s Component %s, which %s", relation, key, found.because),
 		next:    found.next,
 		through: append([]string{key.String()}, found.through...),
 	}
 }
 
-// circle says that Components wait for each other.
-func (s *subject) circle(path []client.ObjectKey) *finding {
+// cycle returns the finding for a dependency cycle.
+func (s *subject) cycle(path []client.ObjectKey) *finding {
 	names := make([]string, 0, len(path)+1)
 	for _, key := range append(slices.Clone(path), path[0]) {
 		names = append(names, key.String())
@@ -139,7 +139,7 @@ func (s *subject) circle(path []client.ObjectKey) *finding {
 	}
 }
 
-// lastWrite is when somebody last wrote to a Component's spec or metadata, as far as the API server keeps it.
+// lastWrite returns the time of the last write to a Component's spec or metadata, according to its managed fields.
 func lastWrite(component *corev1alpha1.Component) time.Time {
 	last := component.CreationTimestamp.Time
 	for _, entry := range component.ManagedFields {

@@ -25,19 +25,19 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// ApplicationAnswer is what an Application waits for, and why.
+// ApplicationAnswer explains the state of an Application.
 type ApplicationAnswer struct {
 	Namespace   string `json:"namespace"`
 	Application string `json:"application"`
 	Healthy     bool   `json:"healthy"`
-	// Because is one sentence, as the hub has it.
+	// Because is one sentence, based on the hub's status.
 	Because string `json:"because"`
-	// Next is what to type or do; empty where the causes say it.
+	// Next is the suggested command or action. It is empty if the causes have their own.
 	Next   string  `json:"next,omitempty"`
 	Causes []Cause `json:"causes,omitempty"`
 }
 
-// Cause is why a component is not healthy, and on which clusters it is so.
+// Cause explains why a component is unhealthy on a set of clusters.
 type Cause struct {
 	Component string   `json:"component"`
 	Clusters  []string `json:"clusters"`
@@ -56,11 +56,11 @@ func (a *ApplicationAnswer) Print(out io.Writer) error {
 		return err
 	}
 	for _, cause := range a.Causes {
-		where := cause.Clusters[0]
+		clusters := cause.Clusters[0]
 		if more := len(cause.Clusters) - 1; more > 0 {
-			where = fmt.Sprintf("%s and %d more", where, more)
+			clusters = fmt.Sprintf("%s and %d more", clusters, more)
 		}
-		if err := printAnswer(out, fmt.Sprintf("\n%s on %s: %s", cause.Component, where, cause.Because), cause.Next); err != nil {
+		if err := printAnswer(out, fmt.Sprintf("\n%s on %s: %s", cause.Component, clusters, cause.Because), cause.Next); err != nil {
 			return err
 		}
 	}
@@ -68,35 +68,34 @@ func (a *ApplicationAnswer) Print(out io.Writer) error {
 }
 
 const (
-	// clustersAtOnce bounds how many clusters are asked at once, and clusterPatience for how long each is.
-	clustersAtOnce  = 10
-	clusterPatience = 15 * time.Second
+	maxConcurrentClusters = 10
+	clusterTimeout        = 15 * time.Second
 )
 
-// ExplainApplication goes on from what the hub reads to the clusters themselves, as far as they can be reached.
+// ExplainApplication extends the hub's answer with causes read from the reachable clusters.
 func ExplainApplication(ctx context.Context, app *corev1alpha1.Application, reach live.Reach) (ApplicationAnswer, error) {
 	answer := FromHub(app)
 	if answer.Healthy || answer.Next != "" {
 		return answer, nil
 	}
-	readings := culprits(app.Status.UnhealthyComponents)
-	causes := make([]Cause, len(readings))
+	unhealthy := culprits(app.Status.UnhealthyComponents)
+	causes := make([]Cause, len(unhealthy))
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(clustersAtOnce)
-	for i, reading := range readings {
+	group.SetLimit(maxConcurrentClusters)
+	for i, feedback := range unhealthy {
 		group.Go(func() error {
-			causes[i] = causeOf(ctx, app, reading, reach)
+			causes[i] = causeOf(ctx, app, feedback, reach)
 			return ctx.Err()
 		})
 	}
 	if err := group.Wait(); err != nil {
 		return ApplicationAnswer{}, err
 	}
-	answer.Causes = alike(causes)
+	answer.Causes = groupCauses(causes)
 	return answer, nil
 }
 
-// FromHub is the answer as far as the hub knows it.
+// FromHub answers from the Application's status alone.
 func FromHub(app *corev1alpha1.Application) ApplicationAnswer {
 	key := client.ObjectKeyFromObject(app)
 	answer := ApplicationAnswer{Namespace: app.Namespace, Application: app.Name}
@@ -128,7 +127,7 @@ func FromHub(app *corev1alpha1.Application) ApplicationAnswer {
 	case meta.IsStatusConditionFalse(app.Status.Conditions, condition.Placed):
 		placed := meta.FindStatusCondition(app.Status.Conditions, condition.Placed)
 		answer.Because = fmt.Sprintf("Application %s is not placed: %s.", key, detail(placed.Message))
-		if len(app.Status.UnhealthyComponents) == 0 { // which have causes of their own
+		if len(app.Status.UnhealthyComponents) == 0 { // otherwise their causes have the advice
 			answer.Next = "correct spec.placement, or what it selects clusters by: " + edit
 		}
 	default:
@@ -145,18 +144,18 @@ func FromHub(app *corev1alpha1.Application) ApplicationAnswer {
 	return answer
 }
 
-// culprits are the readings that do not just wait for others, unless all of them do.
-func culprits(readings []corev1alpha1.ComponentReading) []corev1alpha1.ComponentReading {
-	own := slices.DeleteFunc(slices.Clone(readings), func(reading corev1alpha1.ComponentReading) bool {
-		return reading.Reason == condition.ReasonWaitingForDependency || reading.Reason == condition.ReasonWaitingForRollout
+// culprits drops the components that only wait for others, unless all of them do.
+func culprits(unhealthy []corev1alpha1.ComponentReading) []corev1alpha1.ComponentReading {
+	roots := slices.DeleteFunc(slices.Clone(unhealthy), func(feedback corev1alpha1.ComponentReading) bool {
+		return feedback.Reason == condition.ReasonWaitingForDependency || feedback.Reason == condition.ReasonWaitingForRollout
 	})
-	if len(own) == 0 {
-		return readings
+	if len(roots) == 0 {
+		return unhealthy
 	}
-	return own
+	return roots
 }
 
-// knownByHub are the reasons of which the cluster itself could tell no more.
+// knownByHub lists the reasons for which the cluster has no further information.
 var knownByHub = []string{
 	condition.ReasonWaitingForDependency, condition.ReasonWaitingForRollout, condition.ReasonClaimed, condition.ReasonDispatchFailed,
 	dispatch.ReasonNotDispatched, dispatch.ReasonTerminating, dispatch.ReasonClusterGone, dispatch.ReasonClusterUnavailable, dispatch.ReasonAddonNotEnabled,
@@ -164,47 +163,47 @@ var knownByHub = []string{
 	condition.ReasonEvaluationExceeded, condition.ReasonDefinitionInvalid,
 }
 
-// causeOf asks the cluster, and says what the hub does where that cannot be asked.
-func causeOf(ctx context.Context, app *corev1alpha1.Application, reading corev1alpha1.ComponentReading, reach live.Reach) Cause {
-	cause := Cause{Component: reading.Component, Clusters: []string{reading.Cluster}, Reason: reading.Reason, Because: detail(reading.Message) + "."}
-	if reading.Reason == condition.ReasonClusterValueMissing {
-		cause.Next = fmt.Sprintf("kubectl%s edit managedcluster %s, or create the ClusterClaim on that cluster", terminal.Context, reading.Cluster)
+// causeOf queries the cluster, and falls back to the hub's feedback.
+func causeOf(ctx context.Context, app *corev1alpha1.Application, feedback corev1alpha1.ComponentReading, reach live.Reach) Cause {
+	cause := Cause{Component: feedback.Component, Clusters: []string{feedback.Cluster}, Reason: feedback.Reason, Because: detail(feedback.Message) + "."}
+	if feedback.Reason == condition.ReasonClusterValueMissing {
+		cause.Next = fmt.Sprintf("kubectl%s edit managedcluster %s, or create the ClusterClaim on that cluster", terminal.Context, feedback.Cluster)
 	}
-	if slices.Contains(knownByHub, reading.Reason) {
+	if slices.Contains(knownByHub, feedback.Reason) {
 		return cause
 	}
-	ctx, cancel := context.WithTimeout(ctx, clusterPatience)
+	ctx, cancel := context.WithTimeout(ctx, clusterTimeout)
 	defer cancel()
-	key := client.ObjectKey{Namespace: app.Namespace, Name: hubapplication.ComponentName(app, reading.Component)}
-	answer, err := ask(ctx, key, reading.Cluster, reach)
+	key := client.ObjectKey{Namespace: app.Namespace, Name: hubapplication.ComponentName(app, feedback.Component)}
+	answer, err := explainOnCluster(ctx, key, feedback.Cluster, reach)
 	if errors.As(err, new(*live.AbsentError)) {
-		cause.Because = fmt.Sprintf("%s. The cluster does not have Component %s.", detail(reading.Message), key)
+		cause.Because = fmt.Sprintf("%s. The cluster does not have Component %s.", detail(feedback.Message), key)
 		cause.Next = fmt.Sprintf("find out why it is not delivered: kubectl%s -n %s describe manifestworks -l %s=%s",
-			terminal.Context, reading.Cluster, dispatch.OwnerUIDLabel, app.UID)
+			terminal.Context, feedback.Cluster, dispatch.OwnerUIDLabel, app.UID)
 		return cause
 	}
-	if err != nil && reading.Cause != "" {
-		cause.Because, cause.Reported = terminal.Clean(reading.Cause), true
-		cause.Next = awaitedAdvice(app, key.Name, reading.Cluster)
-		if permission.Parse(reading.Cause).Agent {
+	if err != nil && feedback.Cause != "" {
+		cause.Because, cause.Reported = terminal.Clean(feedback.Cause), true
+		cause.Next = awaitedAdvice(app, key.Name, feedback.Cluster)
+		if permission.Parse(feedback.Cause).Agent {
 			cause.Next = strings.TrimSuffix(grantAgent+"; "+cause.Next, "; ")
 		}
 		return cause
 	}
-	if advice := awaitedAdvice(app, key.Name, reading.Cluster); err != nil && advice != "" {
+	if advice := awaitedAdvice(app, key.Name, feedback.Cluster); err != nil && advice != "" {
 		cause.Because, cause.Next, cause.Reported = "It does not continue without an action.", advice, true
 		return cause
 	}
 	if err != nil {
-		cause.Because = fmt.Sprintf("%s. The cluster cannot be queried: %s.", detail(reading.Message), detail(err.Error()))
-		cause.Next = fmt.Sprintf("name a context of the kubeconfig for it, --cluster-context %s=CONTEXT, or OCM's cluster-proxy, --cluster-proxy URL", reading.Cluster)
+		cause.Because = fmt.Sprintf("%s. The cluster cannot be queried: %s.", detail(feedback.Message), detail(err.Error()))
+		cause.Next = fmt.Sprintf("name a context of the kubeconfig for it, --cluster-context %s=CONTEXT, or OCM's cluster-proxy, --cluster-proxy URL", feedback.Cluster)
 		return cause
 	}
 	cause.Reason, cause.Because, cause.Next = answer.Reason, answer.Because, answer.Next
 	return cause
 }
 
-// awaitedAdvice says how to end the wait of a Component on a cluster, if the hub knows of one.
+// awaitedAdvice returns the hub's advice for a Component that awaits an action on a cluster, or "".
 func awaitedAdvice(app *corev1alpha1.Application, component, cluster string) string {
 	for _, waiting := range app.Status.AwaitingAction {
 		if waiting.FullName == component && slices.Contains(waiting.Clusters, cluster) {
@@ -214,7 +213,7 @@ func awaitedAdvice(app *corev1alpha1.Application, component, cluster string) str
 	return ""
 }
 
-func ask(ctx context.Context, key client.ObjectKey, cluster string, reach live.Reach) (Answer, error) {
+func explainOnCluster(ctx context.Context, key client.ObjectKey, cluster string, reach live.Reach) (Answer, error) {
 	spokeClient, name, err := reach(cluster)
 	if err != nil {
 		return Answer{}, err
@@ -229,25 +228,25 @@ func ask(ctx context.Context, key client.ObjectKey, cluster string, reach live.R
 	}
 	facts.Context = name
 	answer := Explain(facts)
-	if name == "" && answer.Next != "" { // it is behind the proxy, where no context leads
+	if name == "" && answer.Next != "" { // behind the proxy, so no context names the cluster
 		answer.Next = "on cluster " + cluster + ": " + answer.Next
 	}
 	return answer, nil
 }
 
-var vague = []string{condition.ReasonApplyFailed, condition.ReasonClusterValueMissing}
+var genericReasons = []string{condition.ReasonApplyFailed, condition.ReasonClusterValueMissing}
 
-// alike makes one cause of those that are the same but for the cluster, the most frequent ones first.
-func alike(causes []Cause) []Cause {
+// groupCauses merges causes that differ only in their cluster, most frequent first.
+func groupCauses(causes []Cause) []Cause {
 	var merged []Cause
 	for _, cause := range causes {
-		isVague := cause.Reported || slices.Contains(vague, cause.Reason) // one reason stands for many causes
+		isGeneric := cause.Reported || slices.Contains(genericReasons, cause.Reason) // the reason alone does not identify the cause
 		same := func(other Cause) bool {
 			return other.Component == cause.Component && other.Reason == cause.Reason && other.Reported == cause.Reported &&
-				(!isVague || other.Because == cause.Because)
+				(!isGeneric || other.Because == cause.Because)
 		}
-		if at := slices.IndexFunc(merged, same); at >= 0 {
-			merged[at].Clusters = append(merged[at].Clusters, cause.Clusters...)
+		if index := slices.IndexFunc(merged, same); index >= 0 {
+			merged[index].Clusters = append(merged[index].Clusters, cause.Clusters...)
 			continue
 		}
 		merged = append(merged, cause)

@@ -22,17 +22,17 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func application(ready metav1.Condition, readings ...corev1alpha1.ComponentReading) *corev1alpha1.Application {
+func application(ready metav1.Condition, feedback ...corev1alpha1.ComponentReading) *corev1alpha1.Application {
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "store", Generation: 2}}
 	ready.Type = condition.Ready
 	app.Status = corev1alpha1.ApplicationStatus{
-		ObservedGeneration: 2, AcceptedGeneration: 2, Conditions: []metav1.Condition{ready}, UnhealthyComponents: readings,
-		Counts: corev1alpha1.ApplicationCounts{Clusters: 4, Desired: 8, Healthy: 8 - int32(len(readings))},
+		ObservedGeneration: 2, AcceptedGeneration: 2, Conditions: []metav1.Condition{ready}, UnhealthyComponents: feedback,
+		Counts: corev1alpha1.ApplicationCounts{Clusters: 4, Desired: 8, Healthy: 8 - int32(len(feedback))},
 	}
 	return app
 }
 
-// clusterWith has the Component store-front, of which the agent says message.
+// clusterWith returns a cluster whose Component store-front failed to render with message.
 func clusterWith(t *testing.T, reason, message string) client.Reader {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -44,10 +44,10 @@ func clusterWith(t *testing.T, reason, message string) client.Reader {
 	return fake.NewClientBuilder().WithScheme(scheme).WithObjects(front).Build()
 }
 
-func TestWhyAnApplicationIsNotHealthy(t *testing.T) {
+func TestExplainApplication(t *testing.T) {
 	progressing := metav1.Condition{Status: metav1.ConditionFalse, Reason: condition.ReasonProgressing, Message: "3 of 8 healthy"}
 	on := func(component, cluster, reason string) corev1alpha1.ComponentReading {
-		return corev1alpha1.ComponentReading{Component: component, Cluster: cluster, State: "Unhealthy", Reason: reason, Message: "says the hub"}
+		return corev1alpha1.ComponentReading{Component: component, Cluster: cluster, State: "Unhealthy", Reason: reason, Message: "hub message"}
 	}
 	app := application(progressing,
 		on("back", "a", condition.ReasonWaitingForDependency), on("front", "a", condition.ReasonProgressDeadlineExceeded), on("front", "b", condition.ReasonProgressing),
@@ -58,9 +58,9 @@ func TestWhyAnApplicationIsNotHealthy(t *testing.T) {
 		case "a", "b":
 			return clusterWith(t, "DefinitionInvalid", "line 3 is wrong"), cluster, nil
 		case "c":
-			return nil, "", errors.New("no way there")
+			return nil, "", errors.New("no route")
 		}
-		t.Errorf("cluster %s is asked, of which the hub knows that nobody answers", cluster)
+		t.Errorf("queried cluster %s, which is known to be unreachable", cluster)
 		return nil, "", errors.New("away")
 	}
 	answer, err := ExplainApplication(t.Context(), app, reach)
@@ -74,26 +74,25 @@ func TestWhyAnApplicationIsNotHealthy(t *testing.T) {
 	for _, want := range []string{
 		"Application shop/store is not healthy: 2/8 components healthy, 1 cluster offline.",
 		"front on a and 1 more: Component shop/store-front ", "line 3 is wrong",
-		"front on c: says the hub. The cluster cannot be queried: no way there.\nNext: name a context of the kubeconfig for it, --cluster-context c=CONTEXT",
-		"front on d: says the hub.",
-		"late on a: says the hub. The cluster does not have Component shop/store-late.\nNext: find out why it is not delivered: kubectl -n a describe manifestworks -l dispatch.wheelwright.dev/owner-uid=1\n",
+		"front on c: hub message. The cluster cannot be queried: no route.\nNext: name a context of the kubeconfig for it, --cluster-context c=CONTEXT",
+		"front on d: hub message.",
+		"late on a: hub message. The cluster does not have Component shop/store-late.\nNext: find out why it is not delivered: kubectl -n a describe manifestworks -l dispatch.wheelwright.dev/owner-uid=1\n",
 	} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is not in:\n%s", want, out.String())
 		}
 	}
 	if strings.Contains(out.String(), "back") || len(answer.Causes) != 4 {
-		t.Errorf("what waits for others is named:\n%s", out.String())
+		t.Errorf("a waiting component is listed:\n%s", out.String())
 	}
 }
 
-// The cause on one cluster is given for others only where those have the same.
-func TestDifferentCausesAreToldApart(t *testing.T) {
+func TestGroupCausesKeepsDistinctCauses(t *testing.T) {
 	crashes := func(reason string) Facts {
-		return asked(component("web", unhealthy("0 of 1 pods are ready"), below(deployment(live.InProgress, pod(live.Failed, reason, "")))))
+		return factsOf(component("web", unhealthy("0 of 1 pods are ready"), withChildren(deployment(live.InProgress, pod(live.Failed, reason, "")))))
 	}
 	refused := func(message string) Facts {
-		return asked(component("web", says(condition.Applied, metav1.ConditionFalse, condition.ReasonApplyFailed, message)))
+		return factsOf(component("web", withCondition(condition.Applied, metav1.ConditionFalse, condition.ReasonApplyFailed, message)))
 	}
 	var causes []Cause
 	for i, facts := range []Facts{crashes("CrashLoopBackOff"), crashes("ErrImagePull"), crashes("CrashLoopBackOff"), refused("no such field"), refused("no such kind")} {
@@ -101,7 +100,7 @@ func TestDifferentCausesAreToldApart(t *testing.T) {
 		causes = append(causes, Cause{Component: "web", Clusters: []string{fmt.Sprint(i)}, Reason: answer.Reason, Because: answer.Because})
 	}
 	var got [][]string
-	for _, cause := range alike(causes) {
+	for _, cause := range groupCauses(causes) {
 		got = append(got, cause.Clusters)
 	}
 	if want := "[[0 2] [1] [3] [4]]"; fmt.Sprint(got) != want {
@@ -109,25 +108,25 @@ func TestDifferentCausesAreToldApart(t *testing.T) {
 	}
 }
 
-// What a cluster said last is no news of it: each sign that somebody still answers there is needed.
-func TestAClusterIsHealthyOnlyWhileItsAgentAnswers(t *testing.T) {
+// A cluster's last report may be stale, so every liveness condition must be true.
+func TestExplainClusterRequiresLiveAgent(t *testing.T) {
 	scheme := runtime.NewScheme()
 	if err := errors.Join(clusterv1.Install(scheme), addonv1alpha1.Install(scheme), workv1.Install(scheme)); err != nil {
 		t.Fatal(err)
 	}
-	is := func(types ...string) (said []metav1.Condition) {
-		for _, one := range types {
-			said = append(said, metav1.Condition{Type: one, Status: metav1.ConditionTrue})
+	allTrue := func(types ...string) (conditions []metav1.Condition) {
+		for _, typ := range types {
+			conditions = append(conditions, metav1.Condition{Type: typ, Status: metav1.ConditionTrue})
 		}
-		return said
+		return conditions
 	}
 	const applied, available = addonv1alpha1.ManagedClusterAddOnManifestApplied, addonv1alpha1.ManagedClusterAddOnConditionAvailable
 	for because, row := range map[string]struct{ cluster, addon []metav1.Condition }{
-		"Cluster eu is reachable, and all its deliveries are healthy: 0 objects.":       {is(clusterv1.ManagedClusterConditionAvailable), is(applied, available)},
-		"The agent on cluster eu is not available, so its last report may be outdated.": {is(clusterv1.ManagedClusterConditionAvailable), is(applied)},
+		"Cluster eu is reachable, and all its deliveries are healthy: 0 objects.":       {allTrue(clusterv1.ManagedClusterConditionAvailable), allTrue(applied, available)},
+		"The agent on cluster eu is not available, so its last report may be outdated.": {allTrue(clusterv1.ManagedClusterConditionAvailable), allTrue(applied)},
 		"Cluster eu accepts no new deliveries: addon wheelwright is not installed on cluster eu yet: if this lasts, see the conditions of the ManagedClusterAddOn.": {
-			is(clusterv1.ManagedClusterConditionAvailable), is(available)},
-		"Cluster eu is unreachable; pending changes apply when it reconnects.": {nil, is(applied, available)},
+			allTrue(clusterv1.ManagedClusterConditionAvailable), allTrue(available)},
+		"Cluster eu is unreachable; pending changes apply when it reconnects.": {nil, allTrue(applied, available)},
 	} {
 		cluster := &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: "eu"}, Status: clusterv1.ManagedClusterStatus{Conditions: row.cluster}}
 		addon := &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: "eu", Name: dispatch.AddonName, Finalizers: []string{dispatch.AddonFinalizer}}}
@@ -139,8 +138,8 @@ func TestAClusterIsHealthyOnlyWhileItsAgentAnswers(t *testing.T) {
 	}
 }
 
-// No context of the kubeconfig leads to a cluster behind the proxy, and the current one leads elsewhere.
-func TestCommandsForAClusterBehindTheProxyNameIt(t *testing.T) {
+// A proxied cluster has no context, and the current context targets a different cluster.
+func TestAdviceNamesProxiedCluster(t *testing.T) {
 	app := application(metav1.Condition{Status: metav1.ConditionFalse}, corev1alpha1.ComponentReading{Component: "front", Cluster: "a", State: "Unhealthy"})
 	answer, err := ExplainApplication(t.Context(), app, func(string) (client.Reader, string, error) {
 		return clusterWith(t, condition.ReasonInvalidProperties, "no text"), "", nil
@@ -150,7 +149,7 @@ func TestCommandsForAClusterBehindTheProxyNameIt(t *testing.T) {
 	}
 }
 
-func TestWhatTheHubKnowsOfAnApplicationIsEnough(t *testing.T) {
+func TestExplainApplicationFromHubStatus(t *testing.T) {
 	unseen, refused := application(metav1.Condition{}), application(metav1.Condition{Status: metav1.ConditionFalse, Message: "no such type"})
 	deleted := application(metav1.Condition{Status: metav1.ConditionFalse, Reason: condition.ReasonDeleting, Message: "waiting for 1 object"})
 	unseen.Status.ObservedGeneration, refused.Status.AcceptedGeneration, deleted.Status.AcceptedGeneration = 1, 1, 1

@@ -27,7 +27,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// HubAnswer is what something on the hub waits for, and what to do.
+// HubAnswer explains the state of an object on the hub, and suggests a next step.
 type HubAnswer struct {
 	Kind    string `json:"kind"`
 	Name    string `json:"name"`
@@ -36,10 +36,10 @@ type HubAnswer struct {
 	Next    string `json:"next,omitempty"`
 }
 
-// Print writes the sentence, and a line with what to do.
+// Print writes the explanation and the next step.
 func (a *HubAnswer) Print(out io.Writer) error { return printAnswer(out, a.Because, a.Next) }
 
-// ExplainOrder says why a change does not go on.
+// ExplainOrder explains why a ChangeOrder is not progressing.
 func ExplainOrder(order *changev1alpha1.ChangeOrder) HubAnswer {
 	answer := HubAnswer{
 		Kind: "ChangeOrder", Name: order.Name, Healthy: changes.IsComplete(order), Next: changes.Next(order),
@@ -51,21 +51,22 @@ func ExplainOrder(order *changev1alpha1.ChangeOrder) HubAnswer {
 	return answer
 }
 
-// ShowConflicts adds the conflicts of the revision that holds an order to the answer about it. Only then does it suggest taking a side.
+// ShowConflicts appends the conflicts of the revision that blocks an order. It suggests choosing a side only if all of
+// them are shown.
 func (a *HubAnswer) ShowConflicts(revision *packagev1alpha1.PackageRevision) {
-	const most, longest = 5, 200
+	const maxShown, maxLength = 5, 200
 	conflicts := revision.Status.Conflicts
 	if len(conflicts) == 0 {
 		return
 	}
 	value := func(text string) string {
-		return terminal.Cut(cmp.Or(terminal.Clean(text), "(absent)"), longest)
+		return terminal.Cut(cmp.Or(terminal.Clean(text), "(absent)"), maxLength)
 	}
-	for _, one := range conflicts[:min(len(conflicts), most)] {
+	for _, conflict := range conflicts[:min(len(conflicts), maxShown)] {
 		a.Because += fmt.Sprintf("\n  %s\n    before:               %s\n    ours (the Space):     %s\n    theirs (the change):  %s",
-			value(one.File+" "+one.Resource+" "+one.Path), value(one.Base), value(one.Ours), value(one.Theirs))
+			value(conflict.File+" "+conflict.Resource+" "+conflict.Path), value(conflict.Base), value(conflict.Ours), value(conflict.Theirs))
 	}
-	if more := max(int(revision.Status.ConflictCount), len(conflicts)) - most; more > 0 {
+	if more := max(int(revision.Status.ConflictCount), len(conflicts)) - maxShown; more > 0 {
 		a.Because += fmt.Sprintf("\n  and %d more, which the next command lists", more)
 		return
 	}
@@ -74,7 +75,7 @@ func (a *HubAnswer) ShowConflicts(revision *packagev1alpha1.PackageRevision) {
 	}
 }
 
-// ExplainSpace says why a Space does not deliver its newest revision, or is not healthy with it.
+// ExplainSpace explains why a Space's newest revision is undelivered or unhealthy.
 func ExplainSpace(space *changev1alpha1.Space) HubAnswer {
 	answer := HubAnswer{Kind: "Space", Name: space.Name}
 	ready := meta.FindStatusCondition(space.Status.Conditions, condition.Ready)
@@ -137,7 +138,7 @@ func explainDeletedSpace(space *changev1alpha1.Space, ready *metav1.Condition) H
 	return answer
 }
 
-// ExplainCluster says whether a cluster and its agent are heard of, and what that was delivered to it is not healthy.
+// ExplainCluster reports whether a cluster and its agent are reachable, and which deliveries are unhealthy.
 func ExplainCluster(ctx context.Context, hubClient client.Reader, name string) (HubAnswer, error) {
 	return ExplainClusterFor(ctx, hubClient, name, metav1.NamespaceAll)
 }
@@ -179,15 +180,15 @@ func ExplainClusterFor(ctx context.Context, hubClient client.Reader, name, names
 	} else if err != nil {
 		return answer, fmt.Errorf("reading the ManifestWorks of cluster %s: %w", name, err)
 	}
-	sick := slices.DeleteFunc(slices.Clone(works.Items), func(work workv1.ManifestWork) bool { return dispatch.IsHealthy(&work) })
-	if len(sick) == 0 {
+	unhealthy := slices.DeleteFunc(slices.Clone(works.Items), func(work workv1.ManifestWork) bool { return dispatch.IsHealthy(&work) })
+	if len(unhealthy) == 0 {
 		answer.Healthy, answer.Because = true, fmt.Sprintf("Cluster %s is reachable, and all its deliveries are healthy: %s.", name, condition.Count(len(works.Items), "object"))
 		return answer, nil
 	}
-	first := sick[0].Annotations[dispatch.ObjectAnnotation]
-	owner, _ := dispatch.ParseOwner(&sick[0])
+	first := unhealthy[0].Annotations[dispatch.ObjectAnnotation]
+	owner, _ := dispatch.ParseOwner(&unhealthy[0])
 	answer.Because = fmt.Sprintf("Of %s that were delivered to cluster %s, %d are not healthy. The first is %s, of %s %s/%s.",
-		condition.Count(len(works.Items), "object"), name, len(sick), first, owner.Kind, owner.Namespace, owner.Name)
+		condition.Count(len(works.Items), "object"), name, len(unhealthy), first, owner.Kind, owner.Namespace, owner.Name)
 	if kind, key, _ := strings.Cut(first, " "); kind == "Component" {
 		namespace, component, _ := strings.Cut(key, "/")
 		answer.Next = fmt.Sprintf("%s why component %s -n %s --context %s", terminal.Program, component, namespace, name)

@@ -9,7 +9,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestASideIsSuggestedOnlyAfterAllConflicts(t *testing.T) {
+func TestShowConflicts(t *testing.T) {
 	order := &changev1alpha1.ChangeOrder{}
 	order.Name, order.Status.Phase = "fix", changev1alpha1.PhaseWaiting
 	order.Status.Held = []changev1alpha1.HeldSpace{{Space: "prod", Reason: condition.ReasonConflicts, PackageRevision: "draft"}}
@@ -25,7 +25,7 @@ func TestASideIsSuggestedOnlyAfterAllConflicts(t *testing.T) {
 		}
 		shows := strings.Contains(answer.Because, "s.yaml data.size") && strings.Contains(answer.Because, "large") && strings.Contains(answer.Because, "(absent)")
 		if shows != (count > 0) || strings.Contains(answer.Because, "\x1b") {
-			t.Errorf("%d conflicts: it says %q", count, answer.Because)
+			t.Errorf("%d conflicts: got %q", count, answer.Because)
 		}
 	}
 }

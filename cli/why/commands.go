@@ -16,7 +16,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// kubectl is a command that looks into the namespace. It names the group of a kind, since other products have kinds of the same name.
+// kubectl formats a command for a namespace. Callers qualify kinds with their group, since other products use the same
+// kind names.
 func (f *Facts) kubectl(namespace, format string, args ...any) string {
 	parts := []string{"kubectl"}
 	if f.Context != "" {
@@ -28,7 +29,7 @@ func (f *Facts) kubectl(namespace, format string, args ...any) string {
 	return strings.Join(append(parts, fmt.Sprintf(format, args...)), " ")
 }
 
-// wheel is a command about the Component.
+// wheel formats a wheel command for the Component.
 func (s *subject) wheel(verb string) string {
 	command := fmt.Sprintf("%s %s component %s -n %s", terminal.Program, verb, s.Name, s.Namespace)
 	if s.Context != "" {
@@ -37,33 +38,33 @@ func (s *subject) wheel(verb string) string {
 	return command
 }
 
-// act is the command for an action on the Component's workflow. It is the hub's if that delivered the Component, and the agent is new
-// enough to report the wait.
-func (s *subject) act(asked corev1alpha1.WorkflowAction) string {
+// actionCommand returns the command for a workflow action. It targets the hub if the Component came from there and the
+// agent is new enough to report the wait.
+func (s *subject) actionCommand(requested corev1alpha1.WorkflowAction) string {
 	if s.Component.Spec.Revision != "" && len(s.Component.Status.AwaitedActions) > 0 {
 		cluster := "CLUSTER"
 		if change := s.Component.Status.Lifecycle; change != nil {
 			cluster = cmp.Or(change.Cluster, cluster)
 		}
-		return action.Command(asked, client.ObjectKeyFromObject(s.Component), cluster) + " on the hub"
+		return action.Command(requested, client.ObjectKeyFromObject(s.Component), cluster) + " on the hub"
 	}
-	if asked == corev1alpha1.ActionRetry {
-		asked = corev1alpha1.ActionRestart
+	if requested == corev1alpha1.ActionRetry {
+		requested = corev1alpha1.ActionRestart
 	}
-	return s.wheel("workflow " + action.Word(asked))
+	return s.wheel("workflow " + action.Word(requested))
 }
 
-// describe shows all that is known of an object.
+// describe returns the kubectl describe command for a node.
 func (f *Facts) describe(node *live.Node) string {
-	group, _, isNamed := strings.Cut(node.APIVersion, "/")
+	group, _, hasGroup := strings.Cut(node.APIVersion, "/")
 	kind := strings.ToLower(node.Kind)
-	if isNamed {
+	if hasGroup {
 		kind += "." + group
 	}
 	return f.kubectl(node.Namespace, "describe %s %s", kind, node.Name)
 }
 
-// edit says where a Component's spec is changed: not on the spoke where it comes from a hub, or from another Component.
+// edit explains where to change the Component's spec: in its parent, on the hub, or directly.
 func (s *subject) edit() string {
 	labels := s.Component.Labels
 	if parent := labels[corev1alpha1.ComponentNameLabel]; parent != "" {
@@ -80,11 +81,11 @@ func (s *subject) edit() string {
 	return s.kubectl(s.Namespace, "edit component.core.wheelwright.dev %s", s.Name)
 }
 
-// grantAgent is what to do when the agent lacks a permission.
+// grantAgent is the advice for a permission that the agent lacks.
 const grantAgent = "set " + permission.ClusterAdminValue + "=true in the hub chart (wheel up --agent-cluster-admin for a local fleet), or grant only " +
 	"what the message names, in a ClusterRole with the label " + corev1alpha1.AggregateToAgentLabel + "=true"
 
-// grant says who is to get a permission that a message reports as missing, or is empty.
+// grant returns the advice for a missing permission in message, or "".
 func (s *subject) grant(message string) string {
 	denial := permission.Parse(message)
 	for _, account := range denial.Accounts {
@@ -99,14 +100,14 @@ func (s *subject) grant(message string) string {
 	return ""
 }
 
-// cueFile finds the place that an error in a definition names.
+// cueFile matches the file and line in a definition error.
 var cueFile = regexp.MustCompile(`([\w./-]+\.cue):(\d+)`)
 
-// editDefinition says which file to correct.
+// editDefinition returns the advice for a definition error.
 func (s *subject) editDefinition(message string) string {
-	what := "correct definition " + s.Component.Spec.Type
-	if at := cueFile.FindStringSubmatch(message); at != nil {
-		what = fmt.Sprintf("correct line %s of %s in definition %s", at[2], at[1], s.Component.Spec.Type)
+	advice := "correct definition " + s.Component.Spec.Type
+	if match := cueFile.FindStringSubmatch(message); match != nil {
+		advice = fmt.Sprintf("correct line %s of %s in definition %s", match[2], match[1], s.Component.Spec.Type)
 	}
-	return what + ", then " + terminal.Program + " vet DIR and " + terminal.Program + " def apply DIR"
+	return advice + ", then " + terminal.Program + " vet DIR and " + terminal.Program + " def apply DIR"
 }

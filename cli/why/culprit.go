@@ -10,7 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/live"
 )
 
-// withCulprit adds the object that keeps a Component from going on, where one can be told, and what to do about that.
+// withCulprit adds the object that blocks the Component, if there is one, and its remedy.
 func (s *subject) withCulprit(found *finding) *finding {
 	culprit := s.Worst()
 	switch {
@@ -31,7 +31,7 @@ func (s *subject) withCulprit(found *finding) *finding {
 	return found
 }
 
-// remedy is what to do about an object that is in the way.
+// remedy returns the next step for a blocking object.
 func (s *subject) remedy(culprit *live.Node) string {
 	describe := s.describe(culprit)
 	switch {
@@ -45,7 +45,7 @@ func (s *subject) remedy(culprit *live.Node) string {
 	switch reason := culprit.Reason; {
 	case strings.Contains(reason, "Image"):
 		return fmt.Sprintf("fix the image name or the pull credentials; %s says more", describe)
-	case reason == "CrashLoopBackOff": // the container that crashed does not run now; those beside it may never have ended
+	case reason == "CrashLoopBackOff": // the crashed container is not running, and its siblings may have no previous logs
 		return s.kubectl(culprit.Namespace, "logs %s --all-containers --ignore-errors --previous", culprit.Name)
 	case reason == "Error", reason == "OOMKilled", reason == "NotReady":
 		return s.kubectl(culprit.Namespace, "logs %s --all-containers --ignore-errors", culprit.Name)
@@ -53,13 +53,13 @@ func (s *subject) remedy(culprit *live.Node) string {
 	return describe
 }
 
-// isAbove tells whether a Component is among those that led here.
-func (s *subject) isAbove(key client.ObjectKey) bool { return s.ofPath(key) != nil }
+// isOnPath reports whether a Component is in the chain that led here.
+func (s *subject) isOnPath(key client.ObjectKey) bool { return s.nodeOnPath(key) != nil }
 
-// ofPath is a Component that led here, or nil.
-func (s *subject) ofPath(key client.ObjectKey) *live.Node {
-	for _, above := range s.path {
-		if above != key {
+// nodeOnPath returns the node of a Component in that chain, or nil.
+func (s *subject) nodeOnPath(key client.ObjectKey) *live.Node {
+	for _, visited := range s.path {
+		if visited != key {
 			continue
 		}
 		if other := s.Others[key]; other != nil {

@@ -1,4 +1,3 @@
-// Package why says in one sentence what a Component waits for or what is wrong with it, and what to do next.
 package why
 
 import (
@@ -14,54 +13,54 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// agentKey is the Deployment of the agent, as it is delivered.
+// agentKey is the default location of the agent's Deployment.
 var agentKey = client.ObjectKey{Namespace: "wheelwright-system", Name: "wheelwright-agent"}
 
-// Agent is what is known of the agent's Deployment.
+// Agent is the state of the agent's Deployment.
 type Agent string
 
-// States of the agent. It is Unknown where its Deployment cannot be read, or is not where the manifests have it.
+// States of the agent. It is Unknown if the Deployment is unreadable or not in its default location.
 const (
 	AgentUnknown Agent = "Unknown"
 	AgentRuns    Agent = "Runs"
 	AgentDown    Agent = "Down"
 )
 
-// Facts are what an answer follows from.
+// Facts is the input of Explain.
 type Facts struct {
-	// Tree is the Component and all below it.
+	// Tree is the Component and its descendants.
 	Tree *live.Node
-	// Others are the Components that those that wait may wait for. One that is not there is nil.
+	// Others holds the dependencies of waiting Components. A missing one is nil.
 	Others map[client.ObjectKey]*live.Node
 	Agent  Agent
 	Now    time.Time
-	// Context is that of the kubeconfig which was asked for, if any. Commands repeat it.
+	// Context is the kubeconfig context that the user chose, if any. Suggested commands include it.
 	Context string
 }
 
-// maxOthers bounds the Components that are read beside the one that was asked for.
+// maxOthers limits the number of dependencies that are read.
 const maxOthers = 50
 
-// Gather reads what there is to know of a Component. What may not be read is left out.
+// Gather reads the facts about a Component. It omits forbidden objects.
 func Gather(ctx context.Context, reader client.Reader, component *corev1alpha1.Component) (Facts, error) {
 	tree, err := live.Tree(ctx, reader, component)
 	if err != nil {
 		return Facts{}, err
 	}
 	facts := Facts{Tree: tree, Others: map[client.ObjectKey]*live.Node{}, Agent: readAgent(ctx, reader), Now: time.Now()}
-	return facts, facts.follow(ctx, reader)
+	return facts, facts.readDependencies(ctx, reader)
 }
 
-// follow reads the Components that are waited for, those that these wait for, and so on.
-func (f *Facts) follow(ctx context.Context, reader client.Reader) error {
-	known := map[client.ObjectKey]bool{client.ObjectKeyFromObject(f.Tree.Component): true}
-	for wanted := needed(f.Tree); len(wanted) > 0 && len(f.Others) < maxOthers; {
-		key := wanted[0]
-		wanted = wanted[1:]
-		if known[key] {
+// readDependencies reads the transitive dependencies of waiting Components.
+func (f *Facts) readDependencies(ctx context.Context, reader client.Reader) error {
+	visited := map[client.ObjectKey]bool{client.ObjectKeyFromObject(f.Tree.Component): true}
+	for queue := awaitedDependencies(f.Tree); len(queue) > 0 && len(f.Others) < maxOthers; {
+		key := queue[0]
+		queue = queue[1:]
+		if visited[key] {
 			continue
 		}
-		known[key] = true
+		visited[key] = true
 		found := &corev1alpha1.Component{}
 		err := reader.Get(ctx, key, found)
 		if apierrors.IsNotFound(err) {
@@ -76,7 +75,7 @@ func (f *Facts) follow(ctx context.Context, reader client.Reader) error {
 			return err
 		}
 		f.Others[key] = tree
-		wanted = append(wanted, needed(tree)...)
+		queue = append(queue, awaitedDependencies(tree)...)
 	}
 	return nil
 }

@@ -12,22 +12,22 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestAnswersDoNotDependOnTheWordingOfMessages(t *testing.T) {
-	at := func(stage corev1alpha1.DeletionStage) shape {
+func TestAnswersIgnoreMessageWording(t *testing.T) {
+	at := func(stage corev1alpha1.DeletionStage) option {
 		return with(func(c *corev1alpha1.Component) { c.Status.DeletionStage = stage })
 	}
-	failed := says(condition.Workflow, metav1.ConditionFalse, condition.ReasonWorkflowFailed, "Reworded.")
+	failed := withCondition(condition.Workflow, metav1.ConditionFalse, condition.ReasonWorkflowFailed, "Reworded.")
 	for name, row := range map[string]struct {
 		node *live.Node
 		next string
 	}{
 		"handover": {component("web", deleted, at(corev1alpha1.DeletionHandover)), "fix or remove that Component"},
 		"handover of an earlier agent": {
-			component("web", says(condition.Ready, metav1.ConditionFalse, condition.ReasonDeleting, "Its deletion waits for another."), deleted),
+			component("web", withCondition(condition.Ready, metav1.ConditionFalse, condition.ReasonDeleting, "Its deletion waits for another."), deleted),
 			"fix or remove that Component"},
 		"delete workflow":  {component("web", deleted, failed, at(corev1alpha1.DeletionWorkflow)), "to delete without it"},
 		"earlier workflow": {component("web", deleted, failed, at(corev1alpha1.DeletionObjects)), "check again"},
-		"skipped condition": {component("web", failed, says(condition.Rendered, metav1.ConditionFalse, condition.ReasonWorkflowFailed, "Reworded."),
+		"skipped condition": {component("web", failed, withCondition(condition.Rendered, metav1.ConditionFalse, condition.ReasonWorkflowFailed, "Reworded."),
 			with(func(c *corev1alpha1.Component) { c.Status.SkippedConditions = []string{condition.Rendered} })), "workflow restart"},
 	} {
 		if next := Explain(Facts{Tree: row.node, Now: now}).Next; !strings.Contains(next, row.next) {

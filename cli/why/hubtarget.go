@@ -11,7 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// nextOnHub says what to do about a Space that applies its objects to the hub.
+// nextOnHub returns the next step for a Space that targets the hub.
 func nextOnHub(space *changev1alpha1.Space, ready *metav1.Condition) string {
 	source, removing := meta.FindStatusCondition(space.Status.Conditions, condition.SourceReady), meta.FindStatusCondition(space.Status.Conditions, condition.Removing)
 	switch {

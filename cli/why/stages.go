@@ -16,35 +16,35 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// refused: the agent does not know whose word it is.
+// refused explains a Component that failed verification.
 func (s *subject) refused() *finding {
-	said := s.condition(condition.Verified)
-	if said.Status != metav1.ConditionFalse {
+	cond := s.condition(condition.Verified)
+	if cond.Status != metav1.ConditionFalse {
 		return nil
 	}
 	found := &finding{
-		reason: said.Reason, because: "is left as it is: " + detail(strings.TrimPrefix(said.Message, "Refused: ")),
+		reason: cond.Reason, because: "is left as it is: " + detail(strings.TrimPrefix(cond.Message, "Refused: ")),
 		next: "check again in a few seconds: " + s.wheel("why"),
 	}
-	if said.Reason == condition.ReasonUntrusted || said.Reason == condition.ReasonReplayed {
+	if cond.Reason == condition.ReasonUntrusted || cond.Reason == condition.ReasonReplayed {
 		found.next = "if the hub delivers it, wait until OCM writes it again, some minutes at most; if not, " +
 			s.kubectl(s.Namespace, "delete component.core.wheelwright.dev %s", s.Name)
 	}
 	return found
 }
 
-// waiting: another Component has to come first.
+// waiting explains a Component that waits for a dependency.
 func (s *subject) waiting() *finding {
-	if !waits(s.Component) {
+	if !isWaiting(s.Component) {
 		return nil
 	}
-	for _, key := range needs(s.Component) {
+	for _, key := range dependencies(s.Component) {
 		other, read := s.Others[key]
 		switch {
 		case key == s.key():
-			return s.circle([]client.ObjectKey{key})
-		case s.isAbove(key):
-			return s.through(s.ofPath(key), "waits for")
+			return s.cycle([]client.ObjectKey{key})
+		case s.isOnPath(key):
+			return s.through(s.nodeOnPath(key), "waits for")
 		case read && other == nil:
 			return &finding{
 				reason:  condition.ReasonWaitingForDependency,
@@ -58,20 +58,20 @@ func (s *subject) waiting() *finding {
 	return nil
 }
 
-// notRendered: the definition cannot be evaluated with what it is given.
+// notRendered explains a render failure.
 func (s *subject) notRendered() *finding {
-	said := s.condition(condition.Rendered)
-	if said.Status != metav1.ConditionFalse {
+	cond := s.condition(condition.Rendered)
+	if cond.Status != metav1.ConditionFalse {
 		return nil
 	}
-	found := &finding{reason: said.Reason, because: "is not rendered: " + detail(said.Message)}
-	switch said.Reason {
+	found := &finding{reason: cond.Reason, because: "is not rendered: " + detail(cond.Message)}
+	switch cond.Reason {
 	case condition.ReasonDefinitionNotFound:
 		found.next = fmt.Sprintf("%s def apply DIR, where the folder has what is missing; or another type: %s", terminal.Program, s.edit())
 	case condition.ReasonInvalidProperties:
 		found.next = fmt.Sprintf("%s; %s schema %s --definitions DIR shows what it takes", s.edit(), terminal.Program, s.Component.Spec.Type)
 	case condition.ReasonUnresolved:
-		found.next = cmp.Or(s.grant(said.Message), "create what the properties take values from, or "+s.edit())
+		found.next = cmp.Or(s.grant(cond.Message), "create what the properties take values from, or "+s.edit())
 	case condition.ReasonWaitingForSecret, condition.ReasonEncryptionKeyMissing:
 		found.next = "on the hub, see condition " + condition.SecretsSynced + " of the Application that lists the Secret"
 	case condition.ReasonSecretForbidden, condition.ReasonSecretConflict, condition.ReasonSecretInvalid, condition.ReasonUntrusted, condition.ReasonReplayed:
@@ -79,44 +79,44 @@ func (s *subject) notRendered() *finding {
 	case condition.ReasonEvaluationExceeded:
 		found.next = "simplify the definition; " + terminal.Program + " render shows it without a cluster; it is retried automatically"
 	default:
-		found.next = s.editDefinition(said.Message)
+		found.next = s.editDefinition(cond.Message)
 	}
 	return found
 }
 
 const handoverAdvice = "check with wheel diff --live that nothing would change, then suspend the previous tool"
 
-// workflowPrefix is how the agent begins what it says of workflows; the sentence here names the workflow already.
+// workflowPrefix matches the start of the agent's workflow messages, which would be redundant here.
 var workflowPrefix = regexp.MustCompile(`^In the \w+ workflow[,:] `)
 
-// workflowStopped: the workflow has not come to its end.
+// workflowStopped explains a workflow that has not succeeded.
 func (s *subject) workflowStopped() *finding {
-	said := s.condition(condition.Workflow)
-	if said.Reason == "" || said.Status == metav1.ConditionTrue {
+	cond := s.condition(condition.Workflow)
+	if cond.Reason == "" || cond.Status == metav1.ConditionTrue {
 		return nil
 	}
-	text := workflowPrefix.ReplaceAllString(detail(said.Message), "")
-	found := &finding{reason: said.Reason, because: "is still running its workflow: " + text}
-	switch said.Reason {
+	text := workflowPrefix.ReplaceAllString(detail(cond.Message), "")
+	found := &finding{reason: cond.Reason, because: "is still running its workflow: " + text}
+	switch cond.Reason {
 	case condition.ReasonWorkflowSuspended:
 		found.because = "has a suspended workflow: " + text
-		found.next = s.act(corev1alpha1.ActionResume)
+		found.next = s.actionCommand(corev1alpha1.ActionResume)
 	case condition.ReasonWorkflowFailed:
 		found.because = "has a workflow that failed: " + text
-		found.next = fmt.Sprintf("%s shows what its steps wrote; after you fix that, %s", s.wheel("workflow logs"), s.act(corev1alpha1.ActionRetry))
-		if grant := s.grant(said.Message); grant != "" {
-			found.next = grant + "; then " + s.act(corev1alpha1.ActionRetry)
+		found.next = fmt.Sprintf("%s shows what its steps wrote; after you fix that, %s", s.wheel("workflow logs"), s.actionCommand(corev1alpha1.ActionRetry))
+		if grant := s.grant(cond.Message); grant != "" {
+			found.next = grant + "; then " + s.actionCommand(corev1alpha1.ActionRetry)
 		}
 	case condition.ReasonStatusLost:
 		found.because = "has lost its status, so it is unknown whether its workflow completed"
-		found.next = fmt.Sprintf("%s if it did, or %s to run it again", s.act(corev1alpha1.ActionSkip), s.act(corev1alpha1.ActionRestart))
+		found.next = fmt.Sprintf("%s if it did, or %s to run it again", s.actionCommand(corev1alpha1.ActionSkip), s.actionCommand(corev1alpha1.ActionRestart))
 	case condition.ReasonWaitingForHandover:
 		found.because, found.next = "waits for a handover: "+text, handoverAdvice
 	case condition.ReasonWorkflowTerminated:
 		found.because = "has a terminated workflow: " + text
-		found.next = s.act(corev1alpha1.ActionRetry)
+		found.next = s.actionCommand(corev1alpha1.ActionRetry)
 	default:
-		if found.next = s.grant(said.Message); found.next != "" {
+		if found.next = s.grant(cond.Message); found.next != "" {
 			return found
 		}
 		found.next = s.wheel("workflow logs")
@@ -125,23 +125,23 @@ func (s *subject) workflowStopped() *finding {
 	return found
 }
 
-// notApplied: the cluster does not take what was rendered.
+// notApplied explains why the outputs are not applied.
 func (s *subject) notApplied() *finding {
-	said := s.condition(condition.Applied)
-	if said.Status == metav1.ConditionTrue || said.Reason == "" {
+	cond := s.condition(condition.Applied)
+	if cond.Status == metav1.ConditionTrue || cond.Reason == "" {
 		return nil
 	}
-	found := &finding{reason: said.Reason, because: "is not applied: " + detail(said.Message)}
+	found := &finding{reason: cond.Reason, because: "is not applied: " + detail(cond.Message)}
 	switch {
-	case said.Reason == condition.ReasonWaitingForOutput:
-		found.because = "is partially applied: " + detail(said.Message)
+	case cond.Reason == condition.ReasonWaitingForOutput:
+		found.because = "is partially applied: " + detail(cond.Message)
 		found.next = s.wheel("tree")
 		return s.withCulprit(found)
-	case said.Reason == condition.ReasonWaitingForHandover:
-		found.because, found.next = "waits for a handover: "+detail(said.Message), handoverAdvice
-	case s.grant(said.Message) != "":
-		found.next = s.grant(said.Message) + "; it is retried automatically"
-	case said.Reason == condition.ReasonOwnedByAnother, said.Reason == condition.ReasonApplyFailed:
+	case cond.Reason == condition.ReasonWaitingForHandover:
+		found.because, found.next = "waits for a handover: "+detail(cond.Message), handoverAdvice
+	case s.grant(cond.Message) != "":
+		found.next = s.grant(cond.Message) + "; it is retried automatically"
+	case cond.Reason == condition.ReasonOwnedByAnother, cond.Reason == condition.ReasonApplyFailed:
 		found.next = s.edit()
 	default:
 		found.next = s.wheel("events")
@@ -149,19 +149,19 @@ func (s *subject) notApplied() *finding {
 	return found
 }
 
-// unhealthy: the objects are there, and are not as they should be.
+// unhealthy explains why the applied objects are not healthy.
 func (s *subject) unhealthy() *finding {
-	said := s.condition(condition.Healthy)
-	if said.Status == metav1.ConditionTrue || said.Reason == "" {
+	cond := s.condition(condition.Healthy)
+	if cond.Status == metav1.ConditionTrue || cond.Reason == "" {
 		return nil
 	}
-	found := &finding{reason: said.Reason, because: "is not healthy: " + detail(said.Message), next: s.wheel("tree")}
-	if strings.Contains(said.Message, permission.ClusterAdminValue) { // not every denial is the Component's: a pod may report its own
-		found.next = cmp.Or(s.grant(said.Message), found.next)
+	found := &finding{reason: cond.Reason, because: "is not healthy: " + detail(cond.Message), next: s.wheel("tree")}
+	if strings.Contains(cond.Message, permission.ClusterAdminValue) { // not every denial is the Component's: a pod may report its own
+		found.next = cmp.Or(s.grant(cond.Message), found.next)
 		return found
 	}
-	if said.Reason == condition.ReasonHealthCheckFailed {
-		found.next = s.editDefinition(said.Message)
+	if cond.Reason == condition.ReasonHealthCheckFailed {
+		found.next = s.editDefinition(cond.Message)
 		return found
 	}
 	return s.withCulprit(found)

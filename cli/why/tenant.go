@@ -33,7 +33,7 @@ func explainApplicationsOn(ctx context.Context, hubClient client.Reader, cluster
 		}
 		for _, pair := range slices.DeleteFunc(all, func(pair pairs.Pair) bool { return pair.Cluster != cluster || !pair.Delivered }) {
 			delivered++
-			// A reading also covers an agent that has stopped, but a component that waits for its turn can be healthy.
+			// The hub's feedback also reveals a stopped agent, but a component that waits for its turn can be healthy.
 			if pair.Healthy && (pair.Reading == nil || !class.Of(pair.Reading.Reason).IsUnknown()) {
 				continue
 			}

@@ -16,11 +16,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// patience is how long the agent may take to look at what has changed before that is worth a remark.
-const patience = 30 * time.Second
+// agentGracePeriod is how long the agent may take to observe a change before it counts as silent.
+const agentGracePeriod = 30 * time.Second
 
-// unanswered: the agent has not looked at what is wanted now, so that all it said is about something else.
-func (s *subject) unanswered() *finding {
+// notObserved explains a Component whose status is for an earlier generation.
+func (s *subject) notObserved() *finding {
 	component := s.Component
 	released := component.DeletionTimestamp != nil && !slices.Contains(component.Finalizers, corev1alpha1.ComponentFinalizer)
 	if released || component.Status.ObservedGeneration >= component.Generation {
@@ -28,7 +28,7 @@ func (s *subject) unanswered() *finding {
 	}
 	waited := max(s.Now.Sub(lastWrite(component)), 0)
 	since := duration.HumanDuration(waited)
-	if waited < patience {
+	if waited < agentGracePeriod {
 		return &finding{
 			reason:  condition.ReasonProgressing,
 			because: fmt.Sprintf("was changed %s ago, and the agent has not answered yet", since),
@@ -42,7 +42,7 @@ func (s *subject) unanswered() *finding {
 	return s.agentSilent(because)
 }
 
-// agentSilent says what to look at when the agent does not do its part.
+// agentSilent returns the finding for an agent that is not reconciling.
 func (s *subject) agentSilent(because string) *finding {
 	found := &finding{reason: "AgentSilent", because: because}
 	switch s.Agent {
@@ -57,7 +57,7 @@ func (s *subject) agentSilent(because string) *finding {
 	return found
 }
 
-// deleting: what is still there, and who holds it.
+// deleting explains what a terminating Component is waiting for.
 func (s *subject) deleting() *finding {
 	component := s.Component
 	if component.DeletionTimestamp == nil {
@@ -65,27 +65,27 @@ func (s *subject) deleting() *finding {
 	}
 	if ready := s.condition(condition.Ready); ready.Reason == condition.ReasonConfirmationRequired {
 		return &finding{reason: ready.Reason, because: "is being deleted. " + ready.Message,
-			next: fmt.Sprintf("%s to keep the data, or %s", s.act(corev1alpha1.ActionTerminate), s.act(corev1alpha1.ActionResume))}
+			next: fmt.Sprintf("%s to keep the data, or %s", s.actionCommand(corev1alpha1.ActionTerminate), s.actionCommand(corev1alpha1.ActionResume))}
 	} else if s.deletionStage() == corev1alpha1.DeletionHandover {
 		return &finding{reason: ready.Reason, because: "is being deleted. " + ready.Message, next: "fix or remove that Component, if this lasts"}
 	}
-	if said := s.condition(condition.Workflow); s.deletionStage() == corev1alpha1.DeletionWorkflow && said.Status != metav1.ConditionTrue {
+	if cond := s.condition(condition.Workflow); s.deletionStage() == corev1alpha1.DeletionWorkflow && cond.Status != metav1.ConditionTrue {
 		if found := s.workflowStopped(); found != nil {
 			found.because = "is being deleted; it " + found.because
-			if said.Reason == condition.ReasonWorkflowFailed {
-				found.next += fmt.Sprintf(", or %s to delete without it", s.act(corev1alpha1.ActionTerminate))
+			if cond.Reason == condition.ReasonWorkflowFailed {
+				found.next += fmt.Sprintf(", or %s to delete without it", s.actionCommand(corev1alpha1.ActionTerminate))
 			}
 			return found
 		}
 	}
-	var left []*live.Node
-	for _, below := range s.Below {
-		if below.Present() && below.Step == "" {
-			left = append(left, below)
+	var remaining []*live.Node
+	for _, child := range s.Below {
+		if child.Present() && child.Step == "" {
+			remaining = append(remaining, child)
 		}
 	}
-	if len(left) > 0 {
-		return s.stillThere(left)
+	if len(remaining) > 0 {
+		return s.remainingObjects(remaining)
 	}
 	others := slices.DeleteFunc(slices.Clone(component.Finalizers), func(name string) bool { return name == corev1alpha1.ComponentFinalizer })
 	if len(others) > 0 {
@@ -114,11 +114,11 @@ func (s *subject) deletionStage() corev1alpha1.DeletionStage {
 	return corev1alpha1.DeletionObjects
 }
 
-// stillThere is about what a Component that is being deleted waits for. What somebody else holds comes first.
-func (s *subject) stillThere(left []*live.Node) *finding {
-	first := left[0]
-	if held := slices.IndexFunc(left, func(node *live.Node) bool { return len(node.Held) > 0 }); held >= 0 {
-		first = left[held]
+// remainingObjects explains a deletion that waits for objects. It prefers one with a foreign finalizer.
+func (s *subject) remainingObjects(remaining []*live.Node) *finding {
+	first := remaining[0]
+	if held := slices.IndexFunc(remaining, func(node *live.Node) bool { return len(node.Held) > 0 }); held >= 0 {
+		first = remaining[held]
 	}
 	if first.Component != nil {
 		return s.through(first, "is being deleted, and waits for")
@@ -132,13 +132,13 @@ func (s *subject) stillThere(left []*live.Node) *finding {
 		found.because += ", which the finalizer " + terminal.Clean(strings.Join(first.Held, ", ")) + " holds"
 		found.next = "check that the controller that set the finalizer is running: " + found.next
 	}
-	if more := len(left) - 1; more > 0 {
+	if more := len(remaining) - 1; more > 0 {
 		found.because += fmt.Sprintf("; %d more objects are still there", more)
 	}
 	return found
 }
 
-// healthy: all is well, unless it only was so when somebody last looked.
+// healthy explains a Ready Component, whose status may be stale.
 func (s *subject) healthy() *finding {
 	if s.condition(condition.Ready).Status != metav1.ConditionTrue {
 		return nil
@@ -146,9 +146,9 @@ func (s *subject) healthy() *finding {
 	if s.Agent == AgentDown {
 		return s.agentSilent("was healthy at the last reconcile, but the agent is not running")
 	}
-	for _, below := range s.Below {
-		if below.Health == live.Missing {
-			found := s.agentSilent(fmt.Sprintf("counts as healthy, and %s is missing, which the agent recreates immediately", below.Title()))
+	for _, child := range s.Below {
+		if child.Health == live.Missing {
+			found := s.agentSilent(fmt.Sprintf("counts as healthy, and %s is missing, which the agent recreates immediately", child.Title()))
 			found.reason = string(live.Missing)
 			return found
 		}
@@ -162,7 +162,7 @@ func (s *subject) healthy() *finding {
 	return &finding{healthy: true, reason: condition.ReasonReady, because: "is healthy: nothing to do"}
 }
 
-// unready is what is left to say: the Component's own words.
+// unready is the fallback, which quotes the Ready condition.
 func (s *subject) unready() *finding {
 	ready := s.condition(condition.Ready)
 	if ready.Message == "" {

@@ -12,28 +12,28 @@ import (
 	"wheelwright.dev/wheelwright/shared/directive"
 )
 
-// needed are the Components that those of a tree wait for.
-func needed(tree *live.Node) []client.ObjectKey {
+// awaitedDependencies returns the dependencies of the waiting Components in a tree.
+func awaitedDependencies(tree *live.Node) []client.ObjectKey {
 	var keys []client.ObjectKey
 	tree.Walk(func(node *live.Node) {
-		if node.Component != nil && waits(node.Component) {
-			keys = append(keys, needs(node.Component)...)
+		if node.Component != nil && isWaiting(node.Component) {
+			keys = append(keys, dependencies(node.Component)...)
 		}
 	})
 	return keys
 }
 
-// waits tells whether other Components keep this one from going on.
-func waits(component *corev1alpha1.Component) bool {
-	return slices.ContainsFunc(component.Status.Conditions, func(one metav1.Condition) bool {
-		held := one.Reason == condition.ReasonWaitingForDependency || one.Reason == condition.ReasonUnresolved
-		return held && one.Status != metav1.ConditionTrue
+// isWaiting reports whether a Component is blocked by a dependency or an unresolved value.
+func isWaiting(component *corev1alpha1.Component) bool {
+	return slices.ContainsFunc(component.Status.Conditions, func(cond metav1.Condition) bool {
+		blocked := cond.Reason == condition.ReasonWaitingForDependency || cond.Reason == condition.ReasonUnresolved
+		return blocked && cond.Status != metav1.ConditionTrue
 	})
 }
 
-// needs are the Components that this one needs: those of dependsOn, which the hub sees to where it dispatched the Component, and
-// those that its properties take values from.
-func needs(component *corev1alpha1.Component) []client.ObjectKey {
+// dependencies returns the Components in dependsOn, unless the hub enforces that, and those that the properties take
+// values from.
+func dependencies(component *corev1alpha1.Component) []client.ObjectKey {
 	var names []string
 	if component.Spec.Revision == "" {
 		for _, dependency := range component.Spec.DependsOn {
@@ -44,8 +44,8 @@ func needs(component *corev1alpha1.Component) []client.ObjectKey {
 	for _, trait := range component.Spec.Traits {
 		properties = append(properties, corev1alpha1.Raw(trait.Properties))
 	}
-	for _, one := range properties {
-		for _, name := range directive.Dependencies(one) {
+	for _, raw := range properties {
+		for _, name := range directive.Dependencies(raw) {
 			names = append(names, directive.ComponentOf(component, name))
 		}
 	}
