@@ -21,23 +21,23 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Logs writes what each step of the newest run came to, and what the containers of its Jobs wrote. With a step it is of that
-// one alone.
+// Logs prints the status of each step of the latest run, and the logs of its Jobs. A non-empty step selects a single
+// one.
 func Logs(ctx context.Context, out io.Writer, spoke kubernetes.Interface, component *corev1alpha1.Component, step string) error {
 	run, err := runOf(component)
 	if err != nil {
 		return err
 	}
-	return printRun(ctx, out, spoke, jobsOf{component.Namespace, client.MatchingLabels{corev1alpha1.ComponentUIDLabel: string(component.UID)}}, run, step)
+	return printRun(ctx, out, spoke, jobSelector{component.Namespace, client.MatchingLabels{corev1alpha1.ComponentUIDLabel: string(component.UID)}}, run, step)
 }
 
-// jobsOf selects the Jobs of a workflow.
-type jobsOf struct {
+// jobSelector selects the Jobs of a workflow.
+type jobSelector struct {
 	namespace string
 	labels    client.MatchingLabels
 }
 
-func printRun(ctx context.Context, out io.Writer, spoke kubernetes.Interface, owned jobsOf, run *workflow.Run, step string) error {
+func printRun(ctx context.Context, out io.Writer, spoke kubernetes.Interface, owned jobSelector, run *workflow.Run, step string) error {
 	found := false
 	for _, status := range run.Steps {
 		if step != "" && status.Name != step {
@@ -48,7 +48,7 @@ func printRun(ctx context.Context, out io.Writer, spoke kubernetes.Interface, ow
 		if status.Type != workflow.TypeRunJob {
 			continue
 		}
-		if err := printJob(ctx, out, spoke, jobsOf{cmp.Or(status.JobNamespace, owned.namespace), owned.labels}, status.ID); err != nil {
+		if err := printJob(ctx, out, spoke, jobSelector{cmp.Or(status.JobNamespace, owned.namespace), owned.labels}, status.ID); err != nil {
 			return err
 		}
 	}
@@ -66,8 +66,8 @@ func printStep(out io.Writer, status workflow.StepStatus) {
 	fmt.Fprintln(out, terminal.Clean(line))
 }
 
-// printJob writes the logs of the pods of the Job that a step made. A Job or pod that is gone has none.
-func printJob(ctx context.Context, out io.Writer, spoke kubernetes.Interface, owned jobsOf, id string) error {
+// printJob prints the pod logs of a step's Job, if these still exist.
+func printJob(ctx context.Context, out io.Writer, spoke kubernetes.Interface, owned jobSelector, id string) error {
 	jobs, err := spoke.BatchV1().Jobs(owned.namespace).List(ctx, metav1.ListOptions{LabelSelector: selector(owned.labels)})
 	if err != nil {
 		return fmt.Errorf("listing the Jobs of the workflow in namespace %s: %w", owned.namespace, err)
@@ -76,8 +76,8 @@ func printJob(ctx context.Context, out io.Writer, spoke kubernetes.Interface, ow
 		if !strings.HasSuffix(job.Name, "-"+id) {
 			continue
 		}
-		ofJob := client.MatchingLabels{batchv1.JobNameLabel: job.Name}
-		pods, err := spoke.CoreV1().Pods(job.Namespace).List(ctx, metav1.ListOptions{LabelSelector: selector(ofJob)})
+		byJob := client.MatchingLabels{batchv1.JobNameLabel: job.Name}
+		pods, err := spoke.CoreV1().Pods(job.Namespace).List(ctx, metav1.ListOptions{LabelSelector: selector(byJob)})
 		if err != nil {
 			return fmt.Errorf("listing the pods of Job %s/%s: %w", job.Namespace, job.Name, err)
 		}
@@ -99,15 +99,15 @@ func printPod(ctx context.Context, out io.Writer, spoke kubernetes.Interface, po
 	defer stream.Close()
 	lines, out := bufio.NewReader(stream), terminal.Printable(out)
 	for {
-		line, failed := lines.ReadString('\n') // a character is never on two lines
+		line, readErr := lines.ReadString('\n') // reading whole lines never splits a rune
 		if _, err := io.WriteString(out, line); err != nil {
 			return err
 		}
-		if errors.Is(failed, io.EOF) {
+		if errors.Is(readErr, io.EOF) {
 			return nil
 		}
-		if failed != nil {
-			return fmt.Errorf("reading the logs of pod %s/%s: %w", pod.Namespace, pod.Name, failed)
+		if readErr != nil {
+			return fmt.Errorf("reading the logs of pod %s/%s: %w", pod.Namespace, pod.Name, readErr)
 		}
 	}
 }

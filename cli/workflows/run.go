@@ -50,7 +50,7 @@ func RunLogs(ctx context.Context, out io.Writer, spoke kubernetes.Interface, obj
 	if len(run.Steps) == 0 && run.Finished() {
 		return fmt.Errorf("no step has begun: %s", run.Message)
 	}
-	return printRun(ctx, out, spoke, jobsOf{object.Namespace, client.MatchingLabels{workflow.RunUIDLabel: string(object.UID)}}, run, step)
+	return printRun(ctx, out, spoke, jobSelector{object.Namespace, client.MatchingLabels{workflow.RunUIDLabel: string(object.UID)}}, run, step)
 }
 
 func standaloneRunOf(object *corev1alpha1.WorkflowRun) (*workflow.Run, error) {

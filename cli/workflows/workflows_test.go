@@ -25,20 +25,20 @@ import (
 
 func component(t *testing.T, run *workflow.Run) *corev1alpha1.Component {
 	t.Helper()
-	made := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db", UID: "uid-1"}}
-	made.Status.Conditions = []metav1.Condition{{Type: condition.Workflow, Status: metav1.ConditionUnknown, Message: "It goes on."}}
+	obj := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db", UID: "uid-1"}}
+	obj.Status.Conditions = []metav1.Condition{{Type: condition.Workflow, Status: metav1.ConditionUnknown, Message: "Running."}}
 	if run != nil {
 		raw, err := json.Marshal(run)
 		if err != nil {
 			t.Fatal(err)
 		}
-		made.Status.WorkflowRun = &runtime.RawExtension{Raw: raw}
+		obj.Status.WorkflowRun = &runtime.RawExtension{Raw: raw}
 	}
-	return made
+	return obj
 }
 
-// answering is a cluster whose agent acts upon each request at once, and notes them.
-func answering(t *testing.T, object *corev1alpha1.Component, asked *[]string) client.Client {
+// fakeAgent returns a client that records each request and handles it immediately.
+func fakeAgent(t *testing.T, object *corev1alpha1.Component, requests *[]string) client.Client {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	if err := corev1alpha1.AddToScheme(scheme); err != nil {
@@ -51,27 +51,27 @@ func answering(t *testing.T, object *corev1alpha1.Component, asked *[]string) cl
 			}
 			answered := patched.DeepCopyObject().(*corev1alpha1.Component)
 			answered.Status.WorkflowRequest = answered.Annotations[corev1alpha1.WorkflowRequestAnnotation]
-			*asked = append(*asked, answered.Status.WorkflowRequest)
+			*requests = append(*requests, answered.Status.WorkflowRequest)
 			return next.Update(ctx, answered)
 		},
 	}).Build()
 }
 
-func TestRequestsReachTheAgentAndAreAnswered(t *testing.T) {
-	var asked []string
-	spokeClient := answering(t, component(t, &workflow.Run{Phase: workflow.PhaseRunning, Steps: []workflow.StepStatus{{Name: "a"}}}), &asked)
+func TestAsk(t *testing.T) {
+	var requests []string
+	spokeClient := fakeAgent(t, component(t, &workflow.Run{Phase: workflow.PhaseRunning, Steps: []workflow.StepStatus{{Name: "a"}}}), &requests)
 	for _, request := range []workflows.Request{{Verb: "suspend"}, {Verb: "restart", Step: "a"}, {Verb: "restart", Step: "a"}} {
 		got, err := workflows.Ask(t.Context(), spokeClient, client.ObjectKey{Namespace: "shop", Name: "db"}, request)
-		if err != nil || got.Message != "It goes on." {
+		if err != nil || got.Message != "Running." {
 			t.Errorf("%v: got %v, %v", request, got, err)
 		}
 	}
-	if len(asked) != 3 || !strings.HasPrefix(asked[0], "suspend/") || !strings.HasPrefix(asked[1], "restart:a/") || asked[1] == asked[2] {
-		t.Errorf("asked %q", asked)
+	if len(requests) != 3 || !strings.HasPrefix(requests[0], "suspend/") || !strings.HasPrefix(requests[1], "restart:a/") || requests[1] == requests[2] {
+		t.Errorf("requests %q", requests)
 	}
 }
 
-func TestWhatTheAgentWouldRefuseIsNotAsked(t *testing.T) {
+func TestAskRejectsInvalidRequests(t *testing.T) {
 	running := &workflow.Run{Phase: workflow.PhaseRunning}
 	for name, tc := range map[string]struct {
 		run     *workflow.Run
@@ -83,18 +83,18 @@ func TestWhatTheAgentWouldRefuseIsNotAsked(t *testing.T) {
 		"no such step":      {running, workflows.Request{Verb: "restart", Step: "b"}, `step "b" has not started`},
 		"ended":             {&workflow.Run{Phase: workflow.PhaseFailed}, workflows.Request{Verb: "terminate"}, "failed already"},
 	} {
-		var asked []string
-		spokeClient := answering(t, component(t, tc.run), &asked)
+		var requests []string
+		spokeClient := fakeAgent(t, component(t, tc.run), &requests)
 		_, err := workflows.Ask(t.Context(), spokeClient, client.ObjectKey{Namespace: "shop", Name: "db"}, tc.request)
-		if err == nil || !strings.Contains(err.Error(), tc.want) || len(asked) > 0 {
-			t.Errorf("%s: got %v and asked %q, want %s", name, err, asked, tc.want)
+		if err == nil || !strings.Contains(err.Error(), tc.want) || len(requests) > 0 {
+			t.Errorf("%s: got %v and requests %q, want %s", name, err, requests, tc.want)
 		}
 	}
-	var asked []string
+	var requests []string
 	held := component(t, &workflow.Run{Phase: workflow.PhaseSucceeded, Kind: workflow.Create})
 	held.DeletionTimestamp, held.Finalizers = ptr.To(metav1.Now()), []string{corev1alpha1.ComponentFinalizer}
 	key := client.ObjectKeyFromObject(held)
-	if _, err := workflows.Ask(t.Context(), answering(t, held, &asked), key, workflows.Request{Verb: "terminate"}); err != nil {
+	if _, err := workflows.Ask(t.Context(), fakeAgent(t, held, &requests), key, workflows.Request{Verb: "terminate"}); err != nil {
 		t.Errorf("a deletion that is held up can be terminated: %v", err)
 	}
 }
@@ -106,18 +106,18 @@ func TestLogsShowStepsAndTheirJobs(t *testing.T) {
 		&batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db-5678", Labels: labels}},
 		&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db-1234-x", Labels: map[string]string{batchv1.JobNameLabel: "db-1234"}}},
 	)
-	of := component(t, &workflow.Run{Kind: workflow.Create, Steps: []workflow.StepStatus{
+	db := component(t, &workflow.Run{Kind: workflow.Create, Steps: []workflow.StepStatus{
 		{Name: "migrate", Type: workflow.TypeRunJob, ID: "1234", Phase: workflow.StepSucceeded},
 		{Name: "dispatch", Type: workflow.TypeDispatch, ID: "9", Phase: workflow.StepRunning, Message: "\x1b[2Jwaiting\n"},
 	}})
 	var out bytes.Buffer
-	if err := workflows.Logs(t.Context(), &out, spoke, of, ""); err != nil {
+	if err := workflows.Logs(t.Context(), &out, spoke, db, ""); err != nil {
 		t.Fatal(err)
 	}
 	if want := "migrate (run-job): succeeded\nfake logsdispatch (dispatch): running, \uFFFD[2Jwaiting\n"; out.String() != want {
 		t.Errorf("got %q, want %q", out.String(), want)
 	}
-	if err := workflows.Logs(t.Context(), &out, spoke, of, "other"); err == nil || !strings.Contains(err.Error(), `no step "other" has begun`) {
+	if err := workflows.Logs(t.Context(), &out, spoke, db, "other"); err == nil || !strings.Contains(err.Error(), `no step "other" has begun`) {
 		t.Errorf("got %v", err)
 	}
 }

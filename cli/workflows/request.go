@@ -1,4 +1,3 @@
-// Package workflows is what people ask of the workflow of a Component or a WorkflowRun, on the cluster that it runs on.
 package workflows
 
 import (
@@ -24,7 +23,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Request is what a person asks for.
+// Request is a user operation on a workflow.
 type Request struct {
 	// Verb is suspend, resume, restart, skip or terminate.
 	Verb string
@@ -32,12 +31,11 @@ type Request struct {
 	Step string
 }
 
-// poll is how often the answer is looked for.
-const poll = 100 * time.Millisecond
+const pollInterval = 100 * time.Millisecond
 
-// Ask puts a request to the workflow of a Component and waits until the agent has acted upon it. It gives back the condition
-// that the workflow came to. The request is an annotation: only the agent writes what it keeps of its workflows, so that no
-// step of its is ever undone by a person's older copy.
+// Ask sends a request to a Component's workflow, waits until the agent has handled it, and returns the Workflow
+// condition. The request is an annotation: only the agent writes workflow state, so a client's stale copy cannot undo a
+// step.
 func Ask(ctx context.Context, spokeClient client.Client, key client.ObjectKey, request Request) (metav1.Condition, error) {
 	component := &corev1alpha1.Component{}
 	if err := spokeClient.Get(ctx, key, component); err != nil {
@@ -69,7 +67,7 @@ func send(ctx context.Context, spokeClient client.Client, kind string, object cl
 	if err := spokeClient.Patch(ctx, object, client.MergeFrom(before)); err != nil {
 		return false, fmt.Errorf("writing the request to %s %s: %w", kind, key, err)
 	}
-	err = wait.PollUntilContextCancel(ctx, poll, true, func(ctx context.Context) (bool, error) {
+	err = wait.PollUntilContextCancel(ctx, pollInterval, true, func(ctx context.Context) (bool, error) {
 		err := spokeClient.Get(ctx, key, object)
 		gone = client.IgnoreNotFound(err) == nil && err != nil
 		return gone || answered(), client.IgnoreNotFound(err)
@@ -80,7 +78,7 @@ func send(ctx context.Context, spokeClient client.Client, kind string, object cl
 	return gone, nil
 }
 
-// value is the annotation's. The second half makes it different from every earlier one.
+// value returns the annotation value, with a random suffix that makes it unique.
 func (r Request) value() string {
 	id := make([]byte, 6)
 	_, _ = rand.Read(id) // never fails
@@ -90,7 +88,7 @@ func (r Request) value() string {
 	return r.Verb + "/" + hex.EncodeToString(id)
 }
 
-// check finds what the agent would refuse.
+// check rejects requests that the agent would reject.
 func (r Request) check(component *corev1alpha1.Component) error {
 	if hasLostStatus(component) {
 		if r.Verb != "skip" && r.Verb != "restart" || r.Step != "" {
@@ -111,7 +109,7 @@ func (r Request) check(component *corev1alpha1.Component) error {
 	case "resume":
 		_, err = workflow.Resume(*run, metav1.Now())
 	case "terminate":
-		if component.DeletionTimestamp.IsZero() { // a deletion can be held up by a workflow that failed, or that could not begin
+		if component.DeletionTimestamp.IsZero() { // a failed or unstarted workflow can still block a deletion
 			_, err = workflow.Terminate(*run, metav1.Now())
 		}
 	case "restart":
@@ -127,7 +125,7 @@ func (r Request) retriesJobs(ctx context.Context, spokeClient client.Client, com
 	if r != (Request{Verb: "restart"}) {
 		return false
 	}
-	ledger, _ := tracker.Read(ctx, spokeClient, object.OwnerFor(component)) // if it cannot be read, the refusal of check stands
+	ledger, _ := tracker.Read(ctx, spokeClient, object.OwnerFor(component)) // if it is unreadable, the error from check applies
 	return slices.ContainsFunc(ledger.Jobs(), func(run corev1alpha1.JobRun) bool { return run.Result == corev1alpha1.JobFailed })
 }
 
@@ -136,7 +134,7 @@ func hasLostStatus(component *corev1alpha1.Component) bool {
 	return found != nil && found.Reason == condition.ReasonStatusLost
 }
 
-// runOf is the newest run of a Component's workflow.
+// runOf returns the latest run of a Component's workflow.
 func runOf(component *corev1alpha1.Component) (*workflow.Run, error) {
 	if component.Status.WorkflowRun == nil {
 		return nil, fmt.Errorf("no workflow has begun: its definition has none, or its change has not begun")
