@@ -11,8 +11,8 @@ import (
 
 const encryptionKeySecret = "wheelwright-agent-encryption-key"
 
-// encryptionKey returns the seed of the key for which the hub encrypts Secrets. Any key works, since the hub encrypts again for the one
-// that the agent claims. So a key that cannot be stored is no error.
+// encryptionKey returns the seed of the key for which the hub encrypts Secrets. The hub re-encrypts for whichever key
+// the agent claims, so an ephemeral key is a safe fallback.
 func encryptionKey(ctx context.Context, spokeClient client.Client, namespace string, owner []metav1.OwnerReference) ([]byte, error) {
 	if namespace == "" {
 		return []byte(rand.Text()), nil

@@ -13,14 +13,14 @@ import (
 	"wheelwright.dev/wheelwright/internal/component/helmrecord"
 )
 
-// hashKeySecret holds the key of the hashes that Components' statuses have of resolved properties, and of the signatures by which the agent
-// knows the Helm releases that were made with its own permissions.
+// hashKeySecret holds the key for the hashes of resolved properties in Component statuses. It also signs the Helm
+// releases that the agent installs with its own permissions.
 const hashKeySecret = helmrecord.KeySecret
 
 const hashKeyEntry = helmrecord.KeyEntry
 
-// hashKey reads the key of this cluster, and makes one where there is none yet. Without a namespace there is nowhere to keep it,
-// and nil stands for a key that is forgotten.
+// hashKey returns the cluster's hash key, and creates it on first use. Without a namespace it returns nil, which
+// selects an ephemeral key.
 func hashKey(ctx context.Context, spokeClient client.Client, namespace string, owner []metav1.OwnerReference) ([]byte, error) {
 	if namespace == "" {
 		return nil, nil

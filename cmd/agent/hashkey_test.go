@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 )
 
-func TestTheHashKeyIsMadeOnce(t *testing.T) {
+func TestHashKeyIsPersisted(t *testing.T) {
 	spokeClient := fake.NewClientBuilder().Build()
 	first, err := hashKey(t.Context(), spokeClient, "system", nil)
 	if err != nil || len(first) != 32 {
@@ -18,7 +18,7 @@ func TestTheHashKeyIsMadeOnce(t *testing.T) {
 	}
 	second, err := hashKey(t.Context(), spokeClient, "system", nil)
 	if err != nil || !bytes.Equal(first, second) {
-		t.Errorf("the key is another one after a restart, %v", err)
+		t.Errorf("the key changed after a restart, %v", err)
 	}
 	if key, err := hashKey(t.Context(), spokeClient, "", nil); key != nil || err != nil {
 		t.Errorf("without a namespace: got %v, %v", key, err)

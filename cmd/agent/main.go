@@ -1,4 +1,3 @@
-// Command agent is the spoke's agent: it renders, applies, tracks and judges the Components of its cluster.
 package main
 
 import (
@@ -17,8 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/workers"
 )
 
-// gcPercent lets garbage be half of what is in use: the agent holds its cluster's objects for as long as it lives, and makes little
-// garbage beside them.
+// gcPercent trades CPU for a smaller heap. The agent's heap is mostly long-lived cache, and it allocates little.
 const gcPercent = 50
 
 func main() {
@@ -33,13 +31,13 @@ func main() {
 }
 
 func run(ctx context.Context, args []string) error {
-	own, member := agent.Options{}, member{}
+	options, member := agent.Options{}, member{}
 	common := program.Options{Name: "agent", Lease: "wheelwright-agent"}
 	err := common.Parse(args, func(set *flag.FlagSet) {
 		member.bind(set)
-		set.IntVar(&own.Concurrency, "concurrency", 8, "Number of Components that are reconciled concurrently.")
-		set.BoolVar(&own.WorkflowRuns, "workflow-runs", true, "Whether to run WorkflowRuns.")
-		bindSteps(set, &own)
+		set.IntVar(&options.Concurrency, "concurrency", 8, "Number of Components that are reconciled concurrently.")
+		set.BoolVar(&options.WorkflowRuns, "workflow-runs", true, "Whether to run WorkflowRuns.")
+		bindSteps(set, &options)
 	})
 	if err != nil {
 		return err
@@ -64,28 +62,28 @@ func run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	if own.HashKey, err = hashKey(ctx, spokeClient, namespace, owner); err != nil {
+	if options.HashKey, err = hashKey(ctx, spokeClient, namespace, owner); err != nil {
 		return err
 	}
 	if member.leaseNamespace != "" {
-		if own.EncryptionKey, err = encryptionKey(ctx, spokeClient, namespace, owner); err != nil {
+		if options.EncryptionKey, err = encryptionKey(ctx, spokeClient, namespace, owner); err != nil {
 			return err
 		}
 	}
 	if common.LeaderElect {
 		common.Lock.Owner = owner
 	}
-	own.Trust = member.trust(spokeClient, owner)
-	if err := agent.Setup(ctx, mgr, own); err != nil {
+	options.Trust = member.trust(spokeClient, owner)
+	if err := agent.Setup(ctx, mgr, options); err != nil {
 		return err
 	}
-	if err := member.setup(mgr, spokeClient, owner, own.EncryptionKey); err != nil {
+	if err := member.setup(mgr, spokeClient, owner, options.EncryptionKey); err != nil {
 		return err
 	}
 	return mgr.Start(ctx)
 }
 
-// bindSteps has the flags of the steps that ship with the agent.
+// bindSteps registers the flags of the built-in steps.
 func bindSteps(set *flag.FlagSet, options *agent.Options) {
 	add := func(list *[]string) func(string) error {
 		return func(value string) error {

@@ -16,7 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/protocol/encryption"
 )
 
-// member is what the agent knows of the fleet that its cluster belongs to.
+// member holds the agent's fleet membership settings.
 type member struct {
 	clusterName    string
 	leaseNamespace string
@@ -31,7 +31,7 @@ func (m *member) bind(set *flag.FlagSet) {
 		"Trust every object with a spec.revision, without a signature. Anyone who can write Components then has the agent's permissions.")
 }
 
-// trust is nil where nothing needs to be signed.
+// trust returns nil if signatures are not required.
 func (m *member) trust(spokeClient client.Client, owner []metav1.OwnerReference) *trust.Trust {
 	if m.unsigned {
 		return nil
@@ -39,7 +39,7 @@ func (m *member) trust(spokeClient client.Client, owner []metav1.OwnerReference)
 	return trust.New(trust.Options{Cluster: m.clusterName, Namespace: os.Getenv("POD_NAMESPACE"), Owner: owner, SpokeClient: spokeClient})
 }
 
-// setup adds what a member of a fleet does. The client must read live.
+// setup adds the lease and the ClusterClaims. The client must read live.
 func (m *member) setup(mgr ctrl.Manager, spokeClient client.Client, owner []metav1.OwnerReference, encryptionKey []byte) error {
 	if m.leaseNamespace == "" {
 		return nil

@@ -11,11 +11,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// account is the agent's ServiceAccount. Whatever installs the agent brings it, and takes it away last.
+// account is the agent's ServiceAccount. Every installer creates it, and deletes it last.
 const account = "wheelwright-agent"
 
-// ownerOf is what the agent's own records belong to, so that they go with the agent: an agent that comes back knows nothing of a hub
-// that it was taken from. It is nothing where the agent runs without that ServiceAccount.
+// ownerOf returns the owner reference for the agent's state, so that it is deleted on uninstall and a reinstalled agent
+// does not remember its former hub. It returns nil if the ServiceAccount does not exist.
 func ownerOf(ctx context.Context, spokeClient client.Client, namespace string) ([]metav1.OwnerReference, error) {
 	if namespace == "" {
 		return nil, nil
