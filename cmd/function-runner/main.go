@@ -1,5 +1,5 @@
-// Command function-runner runs functions of packages for hubs. It is a small reference for runners of your own, and takes the place of Porch's where
-// programs in a folder are enough.
+// Command function-runner serves package functions to a hub over gRPC. It is a minimal reference implementation, and
+// can replace Porch's runner if the functions are executables in a folder. Start at run.
 package main
 
 import (
