@@ -1,4 +1,4 @@
-// Command wheel is Wheelwright's command line.
+// Command wheel is Wheelwright's command line. Start at commands.Run, in internal/wheel.
 package main
 
 import (
