@@ -14,21 +14,21 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Question is what a person confirms.
+// Question is the content of a confirmation page.
 type Question struct {
 	view.Action
-	// Effect says what will happen, and on how many clusters.
+	// Effect describes what will happen, and on how many clusters.
 	Effect string
-	// Command does the same.
+	// Command is the equivalent command line.
 	Command string
-	// Back is the page that it is about.
+	// Back is the page of the affected object.
 	Back string
-	// About is what a person agrees to that can change before they do: the revision that an undo goes back to, the contents that are approved, or the
-	// stage that a change may enter already.
+	// About is the precondition that must still hold on submit: the target revision of an undo, the approved contents,
+	// or the stage that the order is already promoted to.
 	About string
-	// NeedsReason asks for one, and TakesReason offers to record one.
+	// NeedsReason requires a reason, and TakesReason accepts an optional one.
 	NeedsReason, TakesReason bool
-	// Diff is what an approval lets happen, or nil.
+	// Diff previews the effect of an approval. It may be nil.
 	Diff *view.Diff
 }
 
@@ -40,66 +40,66 @@ func isOperation(action view.Action) bool {
 	return action.Kind == "space" || action.Kind == "application"
 }
 
-// confirm asks whether an action is meant.
+// confirm returns the confirmation page of an action.
 func confirm(viewer *Viewer, r *http.Request) (page, error) {
 	action := actionOf(r)
-	question := page{Template: "confirm", Title: action.Label() + " " + action.Name}
+	result := page{Template: "confirm", Title: action.Label() + " " + action.Name}
 	if isOperation(action) {
 		planned, err := planOperation(r.Context(), viewer, action, "")
 		if err == nil {
-			question.Value = planned.Question
+			result.Value = planned.Question
 		}
-		return question, err
+		return result, err
 	}
-	asked, err := askOrder(viewer, action)
-	question.Value = asked
-	return question, err
+	prompt, err := orderPrompt(viewer, action)
+	result.Value = prompt
+	return result, err
 }
 
-func askOrder(viewer *Viewer, action view.Action) (Question, error) {
-	asked := Question{Action: action}
+func orderPrompt(viewer *Viewer, action view.Action) (Question, error) {
+	prompt := Question{Action: action}
 	order, found := viewer.State.Orders.Get(action.Namespace, action.Name)
 	if !found || action.Kind != "changeorder" {
-		return asked, errMissing
+		return prompt, errMissing
 	}
 	command := func(kind string, rest string) string {
 		return fmt.Sprintf("%s %s %s -n %s%s", terminal.Program, kind, action.Name, action.Namespace, rest)
 	}
-	asked.Back, asked.Command = "/changes/"+asked.Namespace+"/"+asked.Name, command("changeorder "+asked.Verb, "")
+	prompt.Back, prompt.Command = "/changes/"+prompt.Namespace+"/"+prompt.Name, command("changeorder "+prompt.Verb, "")
 	reached, stage := int32(0), changev1alpha1.StageStatus{}
-	for _, one := range order.Status.Stages {
-		if one.Begun != nil {
-			reached += one.Clusters.Desired
+	for _, candidate := range order.Status.Stages {
+		if candidate.Begun != nil {
+			reached += candidate.Clusters.Desired
 		}
-		if one.Name == asked.Stage {
-			stage = one
+		if candidate.Name == prompt.Stage {
+			stage = candidate
 		}
 	}
-	there := fmt.Sprintf("%s in %s", condition.Count(int(stage.Clusters.Desired), "cluster"), condition.Count(int(stage.Members), "Space"))
-	switch asked.Verb {
+	scope := fmt.Sprintf("%s in %s", condition.Count(int(stage.Clusters.Desired), "cluster"), condition.Count(int(stage.Members), "Space"))
+	switch prompt.Verb {
 	case "promote":
-		asked.Effect = fmt.Sprintf("The change enters stage %s as soon as its gate is open, and reaches %s.", stage.Name, there)
-		asked.Command, asked.About = command("changeorder promote", " --to "+stage.Name), order.Spec.PromoteTo
+		prompt.Effect = fmt.Sprintf("The change enters stage %s as soon as its gate is open, and reaches %s.", stage.Name, scope)
+		prompt.Command, prompt.About = command("changeorder promote", " --to "+stage.Name), order.Spec.PromoteTo
 	case "approve":
-		asked.Effect = fmt.Sprintf("You approve that the change enters stage %s, with %s.", stage.Name, there)
-		asked.Command, asked.About = command("changeorder approve", " --stage "+stage.Name), order.Status.Contents
+		prompt.Effect = fmt.Sprintf("You approve that the change enters stage %s, with %s.", stage.Name, scope)
+		prompt.Command, prompt.About = command("changeorder approve", " --stage "+stage.Name), order.Status.Contents
 	case "reject":
-		asked.Effect = fmt.Sprintf("The change does not enter stage %s, with %s, until you approve it. Earlier stages keep it.", stage.Name, there)
-		asked.Command, asked.NeedsReason = command("changeorder approve", " --stage "+stage.Name+" --reject --reason WHY"), true
+		prompt.Effect = fmt.Sprintf("The change does not enter stage %s, with %s, until you approve it. Earlier stages keep it.", stage.Name, scope)
+		prompt.Command, prompt.NeedsReason = command("changeorder approve", " --stage "+stage.Name+" --reject --reason WHY"), true
 	case "pause":
-		asked.Effect = fmt.Sprintf("The change is paused until it is resumed. It has begun to reach %s.", condition.Count(int(reached), "cluster"))
+		prompt.Effect = fmt.Sprintf("The change is paused until it is resumed. It has begun to reach %s.", condition.Count(int(reached), "cluster"))
 	case "resume":
-		asked.Effect = "The change continues."
+		prompt.Effect = "The change continues."
 	case "abort":
-		asked.Effect = fmt.Sprintf("The order ends. Of the %s that it has begun to reach, those that have the change keep it, and no others get it.", condition.Count(int(reached), "cluster"))
-		asked.Command, asked.NeedsReason = command("changeorder abort", " --reason WHY"), true
+		prompt.Effect = fmt.Sprintf("The order ends. Of the %s that it has begun to reach, those that have the change keep it, and no others get it.", condition.Count(int(reached), "cluster"))
+		prompt.Command, prompt.NeedsReason = command("changeorder abort", " --reason WHY"), true
 	default:
-		return asked, errMissing
+		return prompt, errMissing
 	}
-	if (asked.Verb == "promote" || asked.Verb == "approve" || asked.Verb == "reject") && stage.Name == "" {
-		return asked, errMissing
+	if (prompt.Verb == "promote" || prompt.Verb == "approve" || prompt.Verb == "reject") && stage.Name == "" {
+		return prompt, errMissing
 	}
-	return asked, nil
+	return prompt, nil
 }
 
 var (
@@ -108,8 +108,8 @@ var (
 	errNoReason = errors.New("a reason is required, so nothing was done: go back and enter one")
 )
 
-// act does what was confirmed, with the rights of the viewer.
-func (s *server) act(w http.ResponseWriter, r *http.Request) {
+// handleAction executes a confirmed action with the viewer's permissions.
+func (s *server) handleAction(w http.ResponseWriter, r *http.Request) {
 	viewer, err := s.viewer(r)
 	if err != nil {
 		s.fail(w, r, nil, err)
@@ -120,21 +120,21 @@ func (s *server) act(w http.ResponseWriter, r *http.Request) {
 		s.operate(w, r, viewer, action, reason)
 		return
 	}
-	asked, err := askOrder(viewer, action)
+	prompt, err := orderPrompt(viewer, action)
 	switch {
 	case err != nil:
-	case asked.NeedsReason && reason == "":
+	case prompt.NeedsReason && reason == "":
 		err = errNoReason
-	case asked.About != r.FormValue("about"):
+	case prompt.About != r.FormValue("about"):
 		err = errChanged
 	default:
-		err = changeOrder(r.Context(), viewer, asked, reason)
+		err = changeOrder(r.Context(), viewer, prompt, reason)
 	}
 	if err != nil {
 		s.fail(w, r, viewer, err)
 		return
 	}
-	http.Redirect(w, r, asked.Back, http.StatusSeeOther)
+	http.Redirect(w, r, prompt.Back, http.StatusSeeOther)
 }
 
 func (s *server) operate(w http.ResponseWriter, r *http.Request, viewer *Viewer, action view.Action, reason string) {
@@ -144,39 +144,39 @@ func (s *server) operate(w http.ResponseWriter, r *http.Request, viewer *Viewer,
 	case planned.About != r.FormValue("about"):
 		err = errChanged
 	default:
-		if err = planned.carryOut(r.Context()); err != nil && len(planned.Report) > 0 {
+		if err = planned.execute(r.Context()); err != nil && len(planned.Report) > 0 {
 			err = fmt.Errorf("%s. Then it failed: %w", strings.Join(planned.Report, ". "), err)
 		}
 	}
 	switch {
 	case err != nil:
 		s.fail(w, r, viewer, err)
-	case planned.hasNews():
+	case planned.needsResultPage():
 		s.write(w, r, viewer, page{Template: "result", Title: action.Label() + " " + action.Name, Value: planned}, http.StatusAccepted)
 	default:
 		http.Redirect(w, r, planned.Back, http.StatusSeeOther)
 	}
 }
 
-func changeOrder(ctx context.Context, viewer *Viewer, asked Question, reason string) error {
-	_, err := viewer.changes(asked.Namespace).Steer(ctx, asked.Name, func(order *changev1alpha1.ChangeOrder) error {
-		switch asked.Verb {
+func changeOrder(ctx context.Context, viewer *Viewer, prompt Question, reason string) error {
+	_, err := viewer.changes(prompt.Namespace).Steer(ctx, prompt.Name, func(order *changev1alpha1.ChangeOrder) error {
+		switch prompt.Verb {
 		case "promote":
-			if order.Spec.PromoteTo != asked.About {
+			if order.Spec.PromoteTo != prompt.About {
 				return errChanged
 			}
-			return changes.Promote(order, viewer.User, asked.Stage)
+			return changes.Promote(order, viewer.User, prompt.Stage)
 		case "approve":
-			changes.Decide(order, viewer.User, changev1alpha1.Decision{Type: changev1alpha1.DecisionApprove, Stage: asked.Stage, Contents: asked.About})
+			changes.Decide(order, viewer.User, changev1alpha1.Decision{Type: changev1alpha1.DecisionApprove, Stage: prompt.Stage, Contents: prompt.About})
 		case "reject":
-			if !view.CanReject(order, asked.Stage) {
+			if !view.CanReject(order, prompt.Stage) {
 				return errTooLate
 			}
-			changes.Decide(order, viewer.User, changev1alpha1.Decision{Type: changev1alpha1.DecisionReject, Stage: asked.Stage, Reason: reason})
+			changes.Decide(order, viewer.User, changev1alpha1.Decision{Type: changev1alpha1.DecisionReject, Stage: prompt.Stage, Reason: reason})
 		case "abort":
 			changes.Decide(order, viewer.User, changev1alpha1.Decision{Type: changev1alpha1.DecisionAbort, Reason: reason})
 		default:
-			order.Spec.Paused = asked.Verb == "pause"
+			order.Spec.Paused = prompt.Verb == "pause"
 		}
 		return nil
 	})

@@ -15,35 +15,36 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// cachedReader answers lists from what is watched, for a page that is refreshed with every change. Its results must not be modified.
+// cachedReader serves lists from the watch cache, for pages that refresh on every change. Its results must not be
+// modified.
 type cachedReader struct {
 	client.Reader
 	state *state.State
 }
 
-// List implements client.Reader. It asks the hub for other kinds.
+// List implements client.Reader. Uncached kinds are read from the hub.
 func (c cachedReader) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
-	wanted := (&client.ListOptions{}).ApplyOptions(options)
+	opts := (&client.ListOptions{}).ApplyOptions(options)
 	if revisions, ok := list.(*packagev1alpha1.PackageRevisionList); ok {
 		revisions.Items = nil
-		for _, revision := range selected(c.state.Revisions.All(), wanted) {
-			own := fields.Set{"spec.repository": revision.Spec.Repository, "spec.packageName": revision.Spec.PackageName}
-			if wanted.FieldSelector == nil || wanted.FieldSelector.Matches(own) {
+		for _, revision := range selected(c.state.Revisions.All(), opts) {
+			fieldSet := fields.Set{"spec.repository": revision.Spec.Repository, "spec.packageName": revision.Spec.PackageName}
+			if opts.FieldSelector == nil || opts.FieldSelector.Matches(fieldSet) {
 				revisions.Items = append(revisions.Items, revision)
 			}
 		}
 		return nil
 	}
-	if wanted.FieldSelector != nil {
+	if opts.FieldSelector != nil {
 		return c.Reader.List(ctx, list, options...)
 	}
 	switch list := list.(type) {
 	case *changev1alpha1.SpaceList:
-		list.Items = selected(c.state.Spaces.All(), wanted)
+		list.Items = selected(c.state.Spaces.All(), opts)
 	case *changev1alpha1.ChangeOrderList:
-		list.Items = selected(c.state.Orders.All(), wanted)
+		list.Items = selected(c.state.Orders.All(), opts)
 	case *corev1alpha1.ApplicationList:
-		list.Items = selected(c.state.Applications.All(), wanted)
+		list.Items = selected(c.state.Applications.All(), opts)
 	default:
 		return c.Reader.List(ctx, list, options...)
 	}
@@ -54,10 +55,10 @@ func (c cachedReader) List(ctx context.Context, list client.ObjectList, options 
 func selected[T any, P interface {
 	*T
 	client.Object
-}](all []P, wanted *client.ListOptions) []T {
+}](all []P, opts *client.ListOptions) []T {
 	all = slices.DeleteFunc(all, func(object P) bool {
-		return wanted.Namespace != "" && object.GetNamespace() != wanted.Namespace ||
-			wanted.LabelSelector != nil && !wanted.LabelSelector.Matches(labels.Set(object.GetLabels()))
+		return opts.Namespace != "" && object.GetNamespace() != opts.Namespace ||
+			opts.LabelSelector != nil && !opts.LabelSelector.Matches(labels.Set(object.GetLabels()))
 	})
 	slices.SortFunc(all, func(a, b P) int { return strings.Compare(a.GetName(), b.GetName()) })
 	items := make([]T, len(all))

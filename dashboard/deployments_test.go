@@ -110,7 +110,7 @@ func expectInOrder(t *testing.T, hubClient client.WithWatch, pages map[string][]
 	}
 }
 
-func TestPagesOfADeployment(t *testing.T) {
+func TestDeploymentPages(t *testing.T) {
 	const commit = `<a href="https://github.com/example/pay/commit/1111111111111111111111111111111111111111">1111111</a> Subject &#34;&#39;&gt;&lt;script&gt;`
 	expectInOrder(t, newPay().hub(t), map[string][]string{
 		"/deployments": {
@@ -151,7 +151,7 @@ func TestFiltersLeaveOutOtherDeployments(t *testing.T) {
 }
 
 // The hub still counts the cluster as progressing, because its deadline has not passed.
-func TestARejectedObjectIsFailedWithItsCause(t *testing.T) {
+func TestRejectedObjectShowsCause(t *testing.T) {
 	p, bad := newPay(), &corev1alpha1.Application{ObjectMeta: inTeam("bad")}
 	bad.Status = corev1alpha1.ApplicationStatus{
 		Rollout: &corev1alpha1.ApplicationRollout{Revision: 1, Updated: 1}, Counts: corev1alpha1.ApplicationCounts{Clusters: 1, Desired: 1},
@@ -168,7 +168,7 @@ func TestARejectedObjectIsFailedWithItsCause(t *testing.T) {
 	})
 }
 
-func TestABrokenCommitNeedsAttentionOnce(t *testing.T) {
+func TestBrokenCommitIsListedOnce(t *testing.T) {
 	p := newPay()
 	p.order.Status.Phase, p.prod.Status.Versions[0].BaseRevision = changev1alpha1.PhaseComplete, 2
 	p.base.Status.Conditions = []metav1.Condition{{Type: condition.SourceReady, Status: metav1.ConditionFalse, Reason: condition.ReasonContentInvalid, Message: "commit 333 is broken"}}
@@ -204,23 +204,23 @@ func TestReject(t *testing.T) {
 		stage, reason     string
 		status, decisions int
 	}{{"prod", " ", http.StatusBadRequest, 0}, {"none", "no", http.StatusNotFound, 0}, {"dev", "no", http.StatusConflict, 0}, {"prod", "not today", http.StatusSeeOther, 1}} {
-		answer := do(http.MethodPost, "/do/changeorder/team/pay-2/reject?stage="+step.stage, url.Values{"reason": {step.reason}})
+		response := do(http.MethodPost, "/do/changeorder/team/pay-2/reject?stage="+step.stage, url.Values{"reason": {step.reason}})
 		testkit.Must(t, hubClient.Get(t.Context(), client.ObjectKeyFromObject(p.order), p.order))
-		if answer.Code != step.status || len(p.order.Spec.Decisions) != step.decisions {
-			t.Fatalf("%+v: got %d and %+v: %s", step, answer.Code, p.order.Spec.Decisions, answer.Body)
+		if response.Code != step.status || len(p.order.Spec.Decisions) != step.decisions {
+			t.Fatalf("%+v: got %d and %+v: %s", step, response.Code, p.order.Spec.Decisions, response.Body)
 		}
 	}
 	if got, want := p.order.Spec.Decisions[0], (changev1alpha1.Decision{Number: 1, Type: changev1alpha1.DecisionReject, Stage: "prod", By: markup, Reason: "not today"}); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
-	expectInOrder(t, hubClient, map[string][]string{"/changes/team/pay-2": {"Approve to prod"}}) // which withdraws it
+	expectInOrder(t, hubClient, map[string][]string{"/changes/team/pay-2": {"Approve to prod"}}) // an approval withdraws the rejection
 }
 
-func TestPausingAReleasedApplicationHoldsItsSpace(t *testing.T) {
+func TestPauseReleasedApplicationPausesSpace(t *testing.T) {
 	p := newPay()
 	hubClient := interceptor.NewClient(p.hub(t), interceptor.Funcs{
 		Patch: func(ctx context.Context, next client.WithWatch, object client.Object, patch client.Patch, options ...client.PatchOption) error {
-			if space, ok := object.(*changev1alpha1.Space); ok && space.Spec.Paused { // as the hub would answer
+			if space, ok := object.(*changev1alpha1.Space); ok && space.Spec.Paused { // simulate the hub
 				space.Status.Pause = &changev1alpha1.SpacePause{Space: space.Name, Since: metav1.Now()}
 			}
 			return next.Patch(ctx, object, patch, options...)
@@ -228,15 +228,15 @@ func TestPausingAReleasedApplicationHoldsItsSpace(t *testing.T) {
 	})
 	const pause = "/do/application/team/pay-prod/pause"
 	expectInOrder(t, hubClient, map[string][]string{pause: {"This holds Space pay-prod, on 3 clusters", "wheel rollout pause space pay-prod -n team"}})
-	answer := open(t, hubClient)(http.MethodPost, pause, nil)
+	response := open(t, hubClient)(http.MethodPost, pause, nil)
 	testkit.Must(t, hubClient.Get(t.Context(), client.ObjectKeyFromObject(p.prod), p.prod), hubClient.Get(t.Context(), client.ObjectKeyFromObject(p.app), p.app))
-	if answer.Header().Get("Location") != "/spaces/team/pay-prod" || !p.prod.Spec.Paused || p.app.Spec.Paused {
-		t.Errorf("the Space is paused: %t, and the Application: %t; %s", p.prod.Spec.Paused, p.app.Spec.Paused, answer.Body)
+	if response.Header().Get("Location") != "/spaces/team/pay-prod" || !p.prod.Spec.Paused || p.app.Spec.Paused {
+		t.Errorf("the Space is paused: %t, and the Application: %t; %s", p.prod.Spec.Paused, p.app.Spec.Paused, response.Body)
 	}
 	expectInOrder(t, hubClient, map[string][]string{"/spaces/team/pay-prod": {"paused</span></h1>", `href="/do/space/team/pay-prod/resume"`}})
 }
 
-func TestAnUndoOfASpaceIsWhatWasAsked(t *testing.T) {
+func TestStaleSpaceUndoIsRejected(t *testing.T) {
 	p := newPay()
 	p.base.Spec.Target = &corev1alpha1.ApplicationPlacement{}
 	hubClient := p.hub(t)
@@ -245,7 +245,7 @@ func TestAnUndoOfASpaceIsWhatWasAsked(t *testing.T) {
 	do := open(t, hubClient)
 	form := formOf(do(http.MethodGet, undo, nil))
 	testkit.Must(t, hubClient.Create(t.Context(), p.revision("pay", 3)))
-	if answer := do(http.MethodPost, undo, form); form.Get("about") == "" || answer.Code != http.StatusConflict {
-		t.Errorf("after another revision, %v gets %d: %s", form, answer.Code, answer.Body)
+	if response := do(http.MethodPost, undo, form); form.Get("about") == "" || response.Code != http.StatusConflict {
+		t.Errorf("after another revision, %v gets %d: %s", form, response.Code, response.Body)
 	}
 }

@@ -20,11 +20,12 @@ import (
 )
 
 const (
-	// diffHolds is how long a diff is shown again while neither its order nor a Space changes. Clusters and definitions may have.
-	diffHolds = 30 * time.Second
-	// diffTimeout bounds one diff, and diffPatience how long a page that refreshes itself waits for it.
-	diffTimeout, diffPatience = 2 * time.Minute, 300 * time.Millisecond
-	maxDiffs, parallelDiffs   = 32, 2
+	// diffTTL is how long a diff is reused while its order and Spaces are unchanged. Clusters and definitions may
+	// change in that time.
+	diffTTL = 30 * time.Second
+	// diffTimeout limits one diff, and diffWait how long a self-refreshing page waits for it.
+	diffTimeout, diffWait   = 2 * time.Minute, 300 * time.Millisecond
+	maxDiffs, parallelDiffs = 32, 2
 )
 
 // HandlerWithDiffs is Handler, and also shows what ChangeOrders would change and the objects of Applications, until ctx ends. It renders
@@ -32,7 +33,7 @@ const (
 func HandlerWithDiffs(ctx context.Context, viewer func(*http.Request) (*Viewer, error)) (http.Handler, error) {
 	differ := preview.New(preview.Options{Workers: worker.Options{Size: parallelDiffs, Deadline: 30 * time.Second}})
 	context.AfterFunc(ctx, differ.Close)
-	return newHandler(viewer, &diffs{life: ctx, differ: differ, kept: lru.New(maxDiffs), turns: make(chan struct{}, parallelDiffs)})
+	return newHandler(viewer, &diffs{baseCtx: ctx, differ: differ, cache: lru.New(maxDiffs), slots: make(chan struct{}, parallelDiffs)})
 }
 
 // ServeIfWorker is evaluate.ServeIfWorker.
@@ -40,11 +41,11 @@ func ServeIfWorker() { evaluate.ServeIfWorker() }
 
 // diffs computes previews in the background, each with the permissions of its viewer. It downloads no charts.
 type diffs struct {
-	life   context.Context
-	differ *preview.Differ
-	turns  chan struct{}
-	mutex  sync.Mutex
-	kept   *lru.Cache // diffKey to *diffResult
+	baseCtx context.Context
+	differ  *preview.Differ
+	slots   chan struct{}
+	mutex   sync.Mutex
+	cache   *lru.Cache // diffKey to *diffEntry
 }
 
 type diffKey struct {
@@ -55,28 +56,29 @@ type diffKey struct {
 // diffJob is the preview of an order or an Application.
 type diffJob struct {
 	subject types.UID
-	// inputs identify the state that it is for.
+	// inputs identifies the state that the preview is computed from.
 	inputs string
 	run    func(context.Context) (*preview.Report, error)
 }
 
-// outcome is a report, or a sentence that says why there is none.
-type outcome struct {
+// previewResult holds a report, or the reason why there is none.
+type previewResult struct {
 	report  *preview.Report
 	problem string
 }
 
-type diffResult struct {
+type diffEntry struct {
 	inputs string
 	done   chan struct{}
-	// stale is shown until done is closed. It is for the same inputs.
-	stale   outcome
-	outcome outcome
-	ended   time.Time
+	// stale is the previous result for the same inputs. It is shown until done is closed.
+	stale    previewResult
+	result   previewResult
+	finished time.Time
 }
 
-// of returns the diff of an order, or one that says that it is not ready when ctx ends. It is nil if there is nothing to show.
-func (d *diffs) of(ctx context.Context, viewer *Viewer, order *changev1alpha1.ChangeOrder) *view.Diff {
+// forOrder returns the diff of an order, or a placeholder if ctx is done first. It returns nil if there is nothing to
+// show.
+func (d *diffs) forOrder(ctx context.Context, viewer *Viewer, order *changev1alpha1.ChangeOrder) *view.Diff {
 	if d == nil || order.Status.Workflow == nil || order.Status.Phase.HasEnded() {
 		return nil
 	}
@@ -89,34 +91,34 @@ func (d *diffs) of(ctx context.Context, viewer *Viewer, order *changev1alpha1.Ch
 	return view.NewDiff(found.report, order.Status.Next)
 }
 
-// await returns the outcome of a job, or the previous one when ctx ends.
-func (d *diffs) await(ctx context.Context, viewer *Viewer, job diffJob) outcome {
-	result := d.start(viewer, job)
+// await returns the result of a job, or the stale one if ctx is done first.
+func (d *diffs) await(ctx context.Context, viewer *Viewer, job diffJob) previewResult {
+	entry := d.start(viewer, job)
 	select {
-	case <-result.done:
-		return result.outcome
+	case <-entry.done:
+		return entry.result
 	case <-ctx.Done():
-		return result.stale
+		return entry.stale
 	}
 }
 
-func (d *diffs) start(viewer *Viewer, job diffJob) *diffResult {
+func (d *diffs) start(viewer *Viewer, job diffJob) *diffEntry {
 	key := diffKey{viewer, job.subject}
-	next := &diffResult{inputs: job.inputs, done: make(chan struct{}), stale: outcome{problem: "The preview is being computed."}}
+	next := &diffEntry{inputs: job.inputs, done: make(chan struct{}), stale: previewResult{problem: "The preview is being computed."}}
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
-	if found, known := d.kept.Get(key); known && found.(*diffResult).inputs == next.inputs {
-		last := found.(*diffResult)
-		if last.ended.IsZero() || time.Since(last.ended) < diffHolds {
+	if found, known := d.cache.Get(key); known && found.(*diffEntry).inputs == next.inputs {
+		last := found.(*diffEntry)
+		if last.finished.IsZero() || time.Since(last.finished) < diffTTL {
 			return last
 		}
-		next.stale = last.outcome
+		next.stale = last.result
 	}
-	d.kept.Add(key, next)
+	d.cache.Add(key, next)
 	go func() {
-		next.outcome = d.compute(job, func() bool { found, _ := d.kept.Get(key); return found == next })
+		next.result = d.compute(job, func() bool { found, _ := d.cache.Get(key); return found == next })
 		d.mutex.Lock()
-		next.ended = time.Now()
+		next.finished = time.Now()
 		d.mutex.Unlock()
 		close(next.done)
 		viewer.State.Notify()
@@ -124,24 +126,24 @@ func (d *diffs) start(viewer *Viewer, job diffJob) *diffResult {
 	return next
 }
 
-func (d *diffs) compute(job diffJob, isWanted func() bool) (found outcome) {
-	d.turns <- struct{}{}
+func (d *diffs) compute(job diffJob, isWanted func() bool) (found previewResult) {
+	d.slots <- struct{}{}
 	defer func() {
-		<-d.turns
+		<-d.slots
 		if cause := recover(); cause != nil { // net/http recovers only the goroutines of requests
-			found = outcome{problem: fmt.Sprintf("The preview cannot be shown: internal error: %v", cause)}
+			found = previewResult{problem: fmt.Sprintf("The preview cannot be shown: internal error: %v", cause)}
 		}
 	}()
 	if !isWanted() {
-		return outcome{problem: "The preview is outdated: reload the page."}
+		return previewResult{problem: "The preview is outdated: reload the page."}
 	}
-	ctx, cancel := context.WithTimeout(d.life, diffTimeout)
+	ctx, cancel := context.WithTimeout(d.baseCtx, diffTimeout)
 	defer cancel()
 	report, err := job.run(ctx)
 	if err != nil {
-		return outcome{problem: fmt.Sprintf("The preview cannot be shown: %v", err)}
+		return previewResult{problem: fmt.Sprintf("The preview cannot be shown: %v", err)}
 	}
-	return outcome{report: report}
+	return previewResult{report: report}
 }
 
 func inputsOf(viewer *Viewer, order *changev1alpha1.ChangeOrder) string {
@@ -161,28 +163,28 @@ func inputsOf(viewer *Viewer, order *changev1alpha1.ChangeOrder) string {
 	return inputs.String()
 }
 
-// order is the page of an order, with its diff. The page is refreshed when that is ready.
+// order returns the page of an order with its diff. The page refreshes when the diff is ready.
 func (d *diffs) order(viewer *Viewer, r *http.Request) (page, error) {
-	made, err := order(viewer, r)
-	if shown, ok := made.Value.(view.Order); ok && err == nil {
-		ctx, cancel := context.WithTimeout(r.Context(), diffPatience)
+	p, err := order(viewer, r)
+	if shown, ok := p.Value.(view.Order); ok && err == nil {
+		ctx, cancel := context.WithTimeout(r.Context(), diffWait)
 		defer cancel()
-		shown.Diff = d.of(ctx, viewer, shown.ChangeOrder)
-		made.Value = shown
+		shown.Diff = d.forOrder(ctx, viewer, shown.ChangeOrder)
+		p.Value = shown
 	}
-	return made, err
+	return p, err
 }
 
-// objects is the page with the objects of an Application. It is refreshed when they are rendered.
+// objects returns the page with an Application's objects. It refreshes once they are rendered.
 func (d *diffs) objects(viewer *Viewer, r *http.Request) (page, error) {
 	key := keyOf(r)
 	app, exists := viewer.State.Applications.Get(key.Namespace, key.Name)
 	if !exists {
 		return page{}, errMissing
 	}
-	found := outcome{problem: "This server does not render objects."}
+	found := previewResult{problem: "This server does not render objects."}
 	if d != nil {
-		ctx, cancel := context.WithTimeout(r.Context(), diffPatience)
+		ctx, cancel := context.WithTimeout(r.Context(), diffWait)
 		defer cancel()
 		inputs := fmt.Sprint(app.Generation, app.Status.AcceptedGeneration, app.Status.Counts.Clusters)
 		found = d.await(ctx, viewer, diffJob{app.UID, inputs, func(ctx context.Context) (*preview.Report, error) {
@@ -192,14 +194,14 @@ func (d *diffs) objects(viewer *Viewer, r *http.Request) (page, error) {
 	return page{Template: "objects", Title: "Objects of " + app.Name, Value: view.NewObjects(app, found.report, found.problem)}, nil
 }
 
-// confirm is the page that asks for a confirmation. It waits for the diff of what is approved, because it is never refreshed.
+// confirm returns the confirmation page. For an approval it waits for the diff, because this page never refreshes.
 func (d *diffs) confirm(viewer *Viewer, r *http.Request) (page, error) {
-	made, err := confirm(viewer, r)
-	if asked, ok := made.Value.(Question); ok && err == nil && asked.Kind == "changeorder" && asked.Verb == "approve" {
-		if order, found := viewer.State.Orders.Get(asked.Namespace, asked.Name); found {
-			asked.Diff = d.of(r.Context(), viewer, order)
-			made.Value = asked
+	p, err := confirm(viewer, r)
+	if prompt, ok := p.Value.(Question); ok && err == nil && prompt.Kind == "changeorder" && prompt.Verb == "approve" {
+		if order, found := viewer.State.Orders.Get(prompt.Namespace, prompt.Name); found {
+			prompt.Diff = d.forOrder(r.Context(), viewer, order)
+			p.Value = prompt
 		}
 	}
-	return made, err
+	return p, err
 }

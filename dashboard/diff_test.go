@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-func TestAPanicInADiffIsShownAndFreesItsTurn(t *testing.T) {
-	d := &diffs{turns: make(chan struct{}, 1)}
-	if got := d.compute(diffJob{}, func() bool { panic("broken") }); !strings.Contains(got.problem, "broken") || len(d.turns) > 0 {
-		t.Errorf("got %+v, and %d turns are taken", got, len(d.turns))
+func TestDiffPanicReleasesSlot(t *testing.T) {
+	d := &diffs{slots: make(chan struct{}, 1)}
+	if got := d.compute(diffJob{}, func() bool { panic("broken") }); !strings.Contains(got.problem, "broken") || len(d.slots) > 0 {
+		t.Errorf("got %+v, and %d slots are taken", got, len(d.slots))
 	}
 }

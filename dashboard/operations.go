@@ -17,21 +17,22 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// operationTimeout bounds how long a request waits for the hub to carry out an operation.
+// operationTimeout limits how long a request waits for the hub to process an operation.
 const operationTimeout = time.Minute
 
-// operation is a pause, resume or undo of a Space or an Application, by the code of wheel rollout.
+// operation is a pause, resume or undo of a Space or an Application. It shares its implementation with wheel rollout.
 type operation struct {
 	Question
 	operator operations.Operator
 	subject  operations.Subject
 	run      func(context.Context) error
-	// Report has what was done, and Pending what that still waits for.
+	// Report lists the completed steps, and Pending describes what is still outstanding.
 	Report  []string
 	Pending string
 }
 
-// planOperation changes nothing. An Application stands for the Space that has released it, which would revert an edit.
+// planOperation prepares an operation without side effects. A released Application resolves to its Space, which would
+// revert a direct edit.
 func planOperation(ctx context.Context, viewer *Viewer, action view.Action, reason string) (*operation, error) {
 	o := &operation{Question: Question{Action: action}, subject: operations.Subject{Kind: operations.KindSpace, Name: action.Name}}
 	o.operator = operations.Operator{Client: viewer.Client, Namespace: action.Namespace, Report: func(line string) { o.Report = append(o.Report, line) }}
@@ -117,8 +118,8 @@ func (o *operation) describeSpace(ctx context.Context, target *operations.Target
 	return nil
 }
 
-// carryOut continues if the user leaves the page, because an undo takes several writes.
-func (o *operation) carryOut(ctx context.Context) error {
+// execute runs the operation. It continues if the user leaves the page, because an undo takes several writes.
+func (o *operation) execute(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), operationTimeout)
 	defer cancel()
 	err := o.run(ctx)
@@ -129,5 +130,5 @@ func (o *operation) carryOut(ctx context.Context) error {
 	return err
 }
 
-// hasNews reports whether the user must read the result, such as the git revert that makes an undo last.
-func (o *operation) hasNews() bool { return o.Pending != "" || o.TakesReason }
+// needsResultPage reports whether the user must read the result, such as the git revert that makes an undo permanent.
+func (o *operation) needsResultPage() bool { return o.Pending != "" || o.TakesReason }

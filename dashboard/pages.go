@@ -50,7 +50,7 @@ func matrix(viewer *Viewer, r *http.Request) (page, error) {
 	return page{Template: "matrix", Title: "Deployments", Value: view.NewMatrix(viewer.State, query.Get("q"), query.Get("only"))}, nil
 }
 
-// list shows all objects of a kind, or those that have what the query looks for.
+// list returns a page with the objects of a kind, filtered by the q parameter.
 func list(read func(*state.State) view.List) reader {
 	return func(viewer *Viewer, r *http.Request) (page, error) {
 		found, wanted := read(viewer.State), strings.ToLower(r.URL.Query().Get("q"))
@@ -97,7 +97,7 @@ func space(viewer *Viewer, r *http.Request) (page, error) {
 	return page{Template: "space", Title: found.Name, Value: view.NewSpace(viewer.State, found, history)}, err
 }
 
-// Difference is what a revision has changed.
+// Difference is the diff between two revisions.
 type Difference struct {
 	Name, Path, Before, After string
 	Lines                     []view.Line
@@ -105,13 +105,13 @@ type Difference struct {
 
 func difference(key client.ObjectKey, revisions []rollouts.Revision, number string) (page, error) {
 	wanted, err := strconv.ParseInt(number, 10, 64)
-	at := slices.IndexFunc(revisions, func(one rollouts.Revision) bool { return one.Number == wanted })
-	if err != nil || at < 0 {
+	index := slices.IndexFunc(revisions, func(rev rollouts.Revision) bool { return rev.Number == wanted })
+	if err != nil || index < 0 {
 		return page{}, errMissing
 	}
-	made := Difference{Name: key.Name, Path: "/applications/" + key.String(), After: number}
+	diff := Difference{Name: key.Name, Path: "/applications/" + key.String(), After: number}
 	sides := [2]content.Files{{}, {}}
-	for side, i := range []int{at - 1, at} {
+	for side, i := range []int{index - 1, index} {
 		if i < 0 {
 			continue
 		}
@@ -121,12 +121,12 @@ func difference(key client.ObjectKey, revisions []rollouts.Revision, number stri
 		}
 		sides[side]["spec.yaml"] = string(text)
 	}
-	if at > 0 {
-		made.Before = strconv.FormatInt(revisions[at-1].Number, 10)
+	if index > 0 {
+		diff.Before = strconv.FormatInt(revisions[index-1].Number, 10)
 	}
 	text, err := packages.Diff(sides[0], sides[1])
-	made.Lines = view.Lines(text)
-	return page{Template: "difference", Title: fmt.Sprintf("%s, revision %s", key.Name, number), Value: made}, err
+	diff.Lines = view.Lines(text)
+	return page{Template: "difference", Title: fmt.Sprintf("%s, revision %s", key.Name, number), Value: diff}, err
 }
 
 func order(viewer *Viewer, r *http.Request) (page, error) {
@@ -136,7 +136,7 @@ func order(viewer *Viewer, r *http.Request) (page, error) {
 		return page{}, errMissing
 	}
 	var log []changev1alpha1.ChangeRecordSpec
-	if report, err := viewer.changes(key.Namespace).Report(r.Context(), key.Name); err == nil { // an order without a log is shown all the same
+	if report, err := viewer.changes(key.Namespace).Report(r.Context(), key.Name); err == nil { // the log is optional
 		log = report.Records
 	}
 	return page{Template: "order", Title: found.Name, Value: view.NewOrder(viewer.State, found, log)}, nil
@@ -175,22 +175,22 @@ func revision(viewer *Viewer, r *http.Request) (page, error) {
 	if err != nil {
 		return page{}, err
 	}
-	made := view.NewPackage(viewer.State, found, files)
+	pkg := view.NewPackage(viewer.State, found, files)
 	before, err := hub.Before(r.Context(), found)
 	if err != nil || before == nil {
-		return page{Template: "package", Title: found.Spec.PackageName, Value: made}, err
+		return page{Template: "package", Title: found.Spec.PackageName, Value: pkg}, err
 	}
 	former, err := filesOf(r.Context(), hub, before)
 	if err != nil {
 		return page{}, err
 	}
 	text, err := packages.Diff(former, files)
-	made.Before, made.Differences = cmp.Or(before.Spec.WorkspaceName, before.Name), view.Lines(text)
-	return page{Template: "package", Title: found.Spec.PackageName, Value: made}, err
+	pkg.Before, pkg.Differences = cmp.Or(before.Spec.WorkspaceName, before.Name), view.Lines(text)
+	return page{Template: "package", Title: found.Spec.PackageName, Value: pkg}, err
 }
 
 func filesOf(ctx context.Context, hub packages.Hub, revision *packagev1alpha1.PackageRevision) (content.Files, error) {
-	if revision.Status.Resources == "" { // it is not made yet
+	if revision.Status.Resources == "" { // no contents yet
 		return nil, nil
 	}
 	return hub.Files(ctx, revision.Status.Resources)

@@ -33,10 +33,10 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// markup is what a hostile tenant writes wherever the API takes any text.
+// markup is an XSS payload for every free-text field.
 const markup = `"'><script>pwned()</script><img src=x onerror=pwned()>`
 
-// hub has one object of each kind, with markup in every field that takes it.
+// hub returns a fake hub with one object of each kind, and markup in every free-text field.
 func hub(t *testing.T) client.WithWatch {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -51,18 +51,18 @@ func hub(t *testing.T) client.WithWatch {
 	named := func(name string) metav1.ObjectMeta {
 		return metav1.ObjectMeta{Namespace: "team", Name: name, UID: "1", Generation: 1, Labels: map[string]string{"label": markup}, Annotations: map[string]string{"note": markup}}
 	}
-	said := []metav1.Condition{{Type: condition.Ready, Status: metav1.ConditionFalse, Reason: markup, Message: markup}}
+	conditions := []metav1.Condition{{Type: condition.Ready, Status: metav1.ConditionFalse, Reason: markup, Message: markup}}
 	app := &corev1alpha1.Application{ObjectMeta: named("shop")}
 	app.Spec.Components = []corev1alpha1.ApplicationComponent{{Name: "web", Type: markup}}
 	app.Status = corev1alpha1.ApplicationStatus{
-		ObservedGeneration: 1, AcceptedGeneration: 1, Conditions: said, Rollout: &corev1alpha1.ApplicationRollout{Revision: 2, Updated: 1, Failed: 1},
+		ObservedGeneration: 1, AcceptedGeneration: 1, Conditions: conditions, Rollout: &corev1alpha1.ApplicationRollout{Revision: 2, Updated: 1, Failed: 1},
 		Counts:              corev1alpha1.ApplicationCounts{Clusters: 1, Desired: 1},
 		UnhealthyComponents: []corev1alpha1.ComponentReading{{Component: "web", Cluster: "eu-1", State: "Unhealthy", Reason: condition.ReasonProgressDeadlineExceeded, Message: markup}},
 	}
 	order := &changev1alpha1.ChangeOrder{ObjectMeta: named("fix")}
 	order.Spec = changev1alpha1.ChangeOrderSpec{Description: markup, Space: "shop", Author: markup}
 	order.Status = changev1alpha1.ChangeOrderStatus{
-		Phase: changev1alpha1.PhaseWaiting, Next: "prod", Conditions: said, Warnings: []string{markup},
+		Phase: changev1alpha1.PhaseWaiting, Next: "prod", Conditions: conditions, Warnings: []string{markup},
 		Stages: []changev1alpha1.StageStatus{{Name: "prod", Spaces: []string{"shop-prod"}, Members: 1, Message: markup}},
 		Held:   []changev1alpha1.HeldSpace{{Space: "shop-prod", Message: markup}},
 	}
@@ -74,7 +74,7 @@ func hub(t *testing.T) client.WithWatch {
 	revision := &packagev1alpha1.PackageRevision{ObjectMeta: named("blueprints.web.main")}
 	revision.Spec = packagev1alpha1.PackageRevisionSpec{Repository: "blueprints", PackageName: "web", WorkspaceName: "main"}
 	revision.Status = packagev1alpha1.PackageRevisionStatus{
-		Conditions: said, PublishedBy: markup, Conflicts: []packagev1alpha1.Conflict{{File: markup, Resource: markup, Path: markup, Base: markup, Ours: markup, Theirs: markup}},
+		Conditions: conditions, PublishedBy: markup, Conflicts: []packagev1alpha1.Conflict{{File: markup, Resource: markup, Path: markup, Base: markup, Ours: markup, Theirs: markup}},
 		RenderStatus: &packagev1alpha1.RenderStatus{Result: packagev1alpha1.ResultList{Items: []packagev1alpha1.FunctionResult{{Image: markup, Stderr: markup, Results: []packagev1alpha1.ResultItem{{Message: markup, Severity: markup}}}}}},
 	}
 	record := &changev1alpha1.ChangeRecord{ObjectMeta: named("fix-1"), Spec: changev1alpha1.ChangeRecordSpec{
@@ -103,7 +103,7 @@ func hub(t *testing.T) client.WithWatch {
 	}}).Build()
 }
 
-// open returns a way to use the pages of a hub as somebody who sees the namespace team.
+// open returns a function that sends requests as a user of the namespace team.
 func open(t *testing.T, hubClient client.WithWatch) func(method, path string, form url.Values) *httptest.ResponseRecorder {
 	t.Helper()
 	viewer, err := dashboard.NewViewer(t.Context(), hubClient, "team")
@@ -115,17 +115,17 @@ func open(t *testing.T, hubClient client.WithWatch) func(method, path string, fo
 		t.Fatal(err)
 	}
 	return func(method, path string, form url.Values) *httptest.ResponseRecorder {
-		request, answer := httptest.NewRequest(method, path, strings.NewReader(form.Encode())), httptest.NewRecorder()
+		request, response := httptest.NewRequest(method, path, strings.NewReader(form.Encode())), httptest.NewRecorder()
 		request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-		pages.ServeHTTP(answer, request)
-		return answer
+		pages.ServeHTTP(response, request)
+		return response
 	}
 }
 
-// hidden are the fields of a form that nobody fills in.
+// hidden matches the hidden fields of a form.
 var hidden = regexp.MustCompile(`<input type="hidden" name="(\w+)" value="([^"]*)">`)
 
-// formOf is what a click on the button of a page sends.
+// formOf returns the values that submitting the page's form would send.
 func formOf(page *httptest.ResponseRecorder) url.Values {
 	form := url.Values{}
 	for _, field := range hidden.FindAllStringSubmatch(page.Body.String(), -1) {
@@ -134,8 +134,7 @@ func formOf(page *httptest.ResponseRecorder) url.Values {
 	return form
 }
 
-// Whatever a tenant writes is text on every page.
-func TestMarkupIsText(t *testing.T) {
+func TestMarkupIsEscaped(t *testing.T) {
 	do := open(t, hub(t))
 	for path, want := range map[string]string{
 		"/":                                  "Application team/shop",
@@ -154,10 +153,10 @@ func TestMarkupIsText(t *testing.T) {
 		"/do/changeorder/team/fix/promote?stage=prod": "The change enters stage prod as soon as its gate is open",
 		"/do/application/team/shop/pause":             "No further cluster gets changes of the Application",
 	} {
-		answer := do(http.MethodGet, path, nil)
-		text := answer.Body.String()
-		if answer.Code != http.StatusOK || !strings.Contains(text, want) {
-			t.Errorf("%s: got %d without %q: %s", path, answer.Code, want, text)
+		response := do(http.MethodGet, path, nil)
+		text := response.Body.String()
+		if response.Code != http.StatusOK || !strings.Contains(text, want) {
+			t.Errorf("%s: got %d without %q: %s", path, response.Code, want, text)
 		}
 		if strings.Contains(text, "<script>") || strings.Contains(text, "<img src=x") || strings.Count(text, "<script") != 2 {
 			t.Errorf("%s has markup of a tenant: %s", path, text)
@@ -165,7 +164,7 @@ func TestMarkupIsText(t *testing.T) {
 	}
 }
 
-// deliver makes a work of which its cluster has said that it is healthy.
+// deliver creates a work with healthy feedback.
 func deliver(t *testing.T, hubClient client.Client, cluster, owner, kind, name string) {
 	t.Helper()
 	work := &workv1.ManifestWork{ObjectMeta: metav1.ObjectMeta{
@@ -184,13 +183,13 @@ func deliver(t *testing.T, hubClient client.Client, cluster, owner, kind, name s
 	}
 }
 
-// What a cluster said last is not believed while it is away.
-func TestWhatRunsOnAClusterThatIsAwayIsOffline(t *testing.T) {
+// The last feedback of an unreachable cluster must not count as healthy.
+func TestUnreachableClusterIsOffline(t *testing.T) {
 	hubClient := hub(t)
 	if err := hubClient.Create(t.Context(), &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: "eu-2"}}); err != nil {
 		t.Fatal(err)
 	}
-	for _, cluster := range []string{"eu-2", "us-1"} { // of which nobody may see the second one itself
+	for _, cluster := range []string{"eu-2", "us-1"} { // us-1 has no visible ManagedCluster
 		deliver(t, hubClient, cluster, "1", "Component", "shop-web")
 		deliver(t, hubClient, cluster, "2", "ValdRelease", "search")
 	}
@@ -212,24 +211,24 @@ func TestWhatRunsOnAClusterThatIsAwayIsOffline(t *testing.T) {
 	}
 }
 
-// Who can see nothing is told so, and not that all is well.
-func TestWhoSeesNothingIsToldSo(t *testing.T) {
-	blind := interceptor.NewClient(hub(t), interceptor.Funcs{List: func(_ context.Context, _ client.WithWatch, list client.ObjectList, _ ...client.ListOption) error {
+// A user without permissions must see the errors, not a healthy fleet.
+func TestForbiddenListsAreReported(t *testing.T) {
+	forbidden := interceptor.NewClient(hub(t), interceptor.Funcs{List: func(_ context.Context, _ client.WithWatch, list client.ObjectList, _ ...client.ListOption) error {
 		return apierrors.NewForbidden(schema.GroupResource{Resource: fmt.Sprintf("%T", list)}, "", nil)
 	}})
-	text := open(t, blind)(http.MethodGet, "/", nil).Body.String()
+	text := open(t, forbidden)(http.MethodGet, "/", nil).Body.String()
 	for _, kind := range []string{"ManagedClusterList", "ApplicationList", "ChangeOrderList", "ValdOperatorReleaseList"} {
 		if !strings.Contains(text, kind+" is forbidden") {
-			t.Errorf("nothing is said of %s: %s", kind, text)
+			t.Errorf("no error shown for %s: %s", kind, text)
 		}
 	}
 	if strings.Contains(text, "Everything is healthy") {
-		t.Errorf("all is well: %s", text)
+		t.Errorf("the page claims a healthy fleet: %s", text)
 	}
 }
 
-// Two people are asked the same. The click of the second does not take back what the first has done.
-func TestWhatIsDoneIsWhatWasAsked(t *testing.T) {
+// Two users confirm the same undo. The second must not revert the first.
+func TestStaleUndoIsRejected(t *testing.T) {
 	hubClient := hub(t)
 	do := open(t, hubClient)
 	app := &corev1alpha1.Application{}
@@ -254,9 +253,9 @@ func TestWhatIsDoneIsWhatWasAsked(t *testing.T) {
 	const undo = "/do/application/team/shop/undo"
 	form := formOf(do(http.MethodGet, undo, nil))
 	for _, want := range []int{http.StatusSeeOther, http.StatusConflict} {
-		answer := do(http.MethodPost, undo, form)
-		if answer.Code != want {
-			t.Errorf("got %d, want %d: %s", answer.Code, want, answer.Body)
+		response := do(http.MethodPost, undo, form)
+		if response.Code != want {
+			t.Errorf("got %d, want %d: %s", response.Code, want, response.Body)
 		}
 		if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(app), app); err != nil || app.Spec.Components[0].Type != "good" {
 			t.Errorf("the Application is %s: %v", app.Spec.Components[0].Type, err)
@@ -267,8 +266,8 @@ func TestWhatIsDoneIsWhatWasAsked(t *testing.T) {
 	}
 }
 
-// A change that somebody else has let go further meanwhile is not held back by who was asked before.
-func TestALatePromotionTakesNothingBack(t *testing.T) {
+// A stale confirmation must not reduce another user's later promotion.
+func TestStalePromotionIsRejected(t *testing.T) {
 	hubClient := hub(t)
 	do := open(t, hubClient)
 	const promote = "/do/changeorder/team/fix/promote?stage=prod"
@@ -280,13 +279,13 @@ func TestALatePromotionTakesNothingBack(t *testing.T) {
 	if err := hubClient.Update(t.Context(), order); err != nil {
 		t.Fatal(err)
 	}
-	answer := do(http.MethodPost, promote, form)
-	if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(order), order); err != nil || answer.Code != http.StatusConflict || order.Spec.PromoteTo != "later" {
-		t.Errorf("got %d, and it may enter stage %s: %v", answer.Code, order.Spec.PromoteTo, err)
+	response := do(http.MethodPost, promote, form)
+	if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(order), order); err != nil || response.Code != http.StatusConflict || order.Spec.PromoteTo != "later" {
+		t.Errorf("got %d, and promoteTo is %s: %v", response.Code, order.Spec.PromoteTo, err)
 	}
 }
 
-func TestACauseIsShownAsText(t *testing.T) {
+func TestCauseIsEscaped(t *testing.T) {
 	hubClient, app := hub(t), &corev1alpha1.Application{}
 	if err := hubClient.Get(t.Context(), client.ObjectKey{Namespace: "team", Name: "shop"}, app); err != nil {
 		t.Fatal(err)

@@ -9,10 +9,10 @@ import (
 	"time"
 )
 
-// Serve answers until ctx ends.
+// Serve serves HTTP until ctx is done.
 func Serve(ctx context.Context, listener net.Listener, handler http.Handler) error {
 	server := &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second, BaseContext: func(net.Listener) context.Context { return ctx }}
-	stop := context.AfterFunc(ctx, func() { _ = server.Close() }) // Serve says below that it was closed
+	stop := context.AfterFunc(ctx, func() { _ = server.Close() }) // makes Serve return ErrServerClosed
 	defer stop()
 	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("serving the dashboard: %w", err)

@@ -1,4 +1,3 @@
-// Package dashboard shows a fleet in a browser, with the rights of the person who looks.
 package dashboard
 
 import (
@@ -31,7 +30,7 @@ type server struct {
 	pages  map[string]*template.Template
 }
 
-// Handler serves the pages to whoever viewer says that a request is from.
+// Handler returns the dashboard's handler. viewer authenticates each request.
 func Handler(viewer func(*http.Request) (*Viewer, error)) (http.Handler, error) {
 	return newHandler(viewer, nil)
 }
@@ -62,18 +61,18 @@ func newHandler(viewer func(*http.Request) (*Viewer, error), diffs *diffs) (http
 		"/packages/{namespace}/{name}":         revision,
 		"/do/{kind}/{namespace}/{name}/{verb}": diffs.confirm,
 	} {
-		mux.HandleFunc("GET "+pattern, stay(s.show(read)))
+		mux.HandleFunc("GET "+pattern, keepNamespace(s.show(read)))
 	}
-	mux.HandleFunc("POST /do/{kind}/{namespace}/{name}/{verb}", stay(s.act))
+	mux.HandleFunc("POST /do/{kind}/{namespace}/{name}/{verb}", keepNamespace(s.handleAction))
 	mux.HandleFunc("GET /events", s.events)
 	mux.Handle("GET /assets/", http.StripPrefix("/assets/", http.FileServerFS(assets)))
 	return secure(mux), nil
 }
 
-// link of the navigation.
+// link is a navigation entry.
 type link struct{ Name, Path string }
 
-// Is tells whether a page is below the link.
+// Is reports whether path belongs to the link's section.
 func (l link) Is(path string) bool {
 	return path == l.Path || strings.HasPrefix(path, l.Path+"/") || l.Path == "/" && strings.HasPrefix(path, "/clusters/") ||
 		l.Path == "/deployments" && strings.HasPrefix(path, "/spaces/")
@@ -90,7 +89,7 @@ func parsePages() (map[string]*template.Template, error) {
 				return ""
 			}
 			text := at.UTC().Format(time.RFC3339)
-			return template.HTML(`<time datetime="` + text + `">` + text + `</time>`) // nothing in it is from the cluster
+			return template.HTML(`<time datetime="` + text + `">` + text + `</time>`) // contains no untrusted data
 		},
 	}).ParseFS(embedded, "pages/layout.html", "pages/parts.html")
 	if err != nil {
@@ -113,9 +112,9 @@ func parsePages() (map[string]*template.Template, error) {
 	return pages, nil
 }
 
-// page is what a template shows.
+// page is the input of a template.
 type page struct {
-	// Template by its name, and Title of the window.
+	// Template is the template's name, and Title the window title.
 	Template, Title string
 	Value           any
 
@@ -124,7 +123,7 @@ type page struct {
 	Lost                  time.Time
 }
 
-// reader reads what a page shows. It returns errMissing where there is no such thing.
+// reader loads a page. It returns errMissing if the object does not exist.
 type reader func(viewer *Viewer, r *http.Request) (page, error)
 
 var errMissing = errors.New("it does not exist, or you may not see it")
@@ -136,23 +135,23 @@ func (s *server) show(read reader) http.HandlerFunc {
 			s.fail(w, r, nil, err)
 			return
 		}
-		made, err := read(viewer, r)
+		p, err := read(viewer, r)
 		if err != nil {
 			s.fail(w, r, viewer, err)
 			return
 		}
-		s.write(w, r, viewer, made, http.StatusOK)
+		s.write(w, r, viewer, p, http.StatusOK)
 	}
 }
 
-// write sends a page, unless the browser has the same already.
-func (s *server) write(w http.ResponseWriter, r *http.Request, viewer *Viewer, made page, status int) {
-	made.Path = r.URL.Path
+// write renders a page, or responds with 304 if its ETag matches.
+func (s *server) write(w http.ResponseWriter, r *http.Request, viewer *Viewer, p page, status int) {
+	p.Path = r.URL.Path
 	if viewer != nil {
-		made.User, made.Namespace, made.Lost = viewer.User, viewer.State.Namespace, viewer.State.Lost()
+		p.User, p.Namespace, p.Lost = viewer.User, viewer.State.Namespace, viewer.State.Lost()
 	}
 	var text bytes.Buffer
-	if err := s.pages[made.Template].ExecuteTemplate(&text, "layout.html", made); err != nil {
+	if err := s.pages[p.Template].ExecuteTemplate(&text, "layout.html", p); err != nil {
 		http.Error(w, "making the page: "+err.Error(), http.StatusInternalServerError)
 		return
 	}
@@ -166,13 +165,13 @@ func (s *server) write(w http.ResponseWriter, r *http.Request, viewer *Viewer, m
 		return
 	}
 	w.WriteHeader(status)
-	_, _ = w.Write(text.Bytes()) // who has gone reads no error
+	_, _ = w.Write(text.Bytes()) // the client has disconnected
 }
 
 // fail shows an error as a page.
 func (s *server) fail(w http.ResponseWriter, r *http.Request, viewer *Viewer, err error) {
 	status := http.StatusBadGateway
-	var answer apierrors.APIStatus
+	var apiStatus apierrors.APIStatus
 	switch {
 	case errors.Is(err, errMissing):
 		status = http.StatusNotFound
@@ -184,22 +183,22 @@ func (s *server) fail(w http.ResponseWriter, r *http.Request, viewer *Viewer, er
 		status = http.StatusUnauthorized
 	case errors.Is(err, state.ErrNoNamespace):
 		status = http.StatusForbidden
-	case errors.As(err, &answer):
-		status = cmp.Or(int(answer.Status().Code), status)
+	case errors.As(err, &apiStatus):
+		status = cmp.Or(int(apiStatus.Status().Code), status)
 	}
 	s.write(w, r, viewer, page{Template: "error", Title: "Error", Value: err.Error()}, status)
 }
 
 const (
-	// settle is how long changes that come together have, and pause how often a page is refreshed at most.
-	settle = 50 * time.Millisecond
-	pause  = 200 * time.Millisecond
-	// alive is how often a connection without news is used, so that both sides notice its end.
-	alive = 15 * time.Second
+	// debounce coalesces bursts of changes, and minRefreshInterval limits the refresh rate.
+	debounce           = 50 * time.Millisecond
+	minRefreshInterval = 200 * time.Millisecond
+	// keepAlive is the heartbeat interval, which lets both sides detect a dead connection.
+	keepAlive = 15 * time.Second
 )
 
-// events tells a page when there is something new. It ends when another viewer would answer the page, or none: the browser then connects again, with the token
-// that it has by now.
+// events streams change notifications. It ends when the request's viewer is replaced or gone, so that the browser
+// reconnects with its current token.
 func (s *server) events(w http.ResponseWriter, r *http.Request) {
 	viewer, err := s.viewer(r)
 	if err != nil {
@@ -210,35 +209,35 @@ func (s *server) events(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("X-Accel-Buffering", "no")
 	out := http.NewResponseController(w)
-	for said := "data: new\n\n"; ; { // the page may be older than the connection
+	for event := "data: new\n\n"; ; { // the page may be older than the connection
 		changed := viewer.State.Changed()
-		if _, err := fmt.Fprint(w, said); err != nil || out.Flush() != nil {
+		if _, err := fmt.Fprint(w, event); err != nil || out.Flush() != nil {
 			return
 		}
-		if !sleep(r.Context(), pause-settle) {
+		if !sleep(r.Context(), minRefreshInterval-debounce) {
 			return
 		}
 		select {
 		case <-r.Context().Done():
 			return
-		case <-viewer.ended:
+		case <-viewer.done:
 			return
 		case <-changed:
-			said = "data: new\n\n"
-		case <-time.After(alive):
-			said = ": nothing new\n\n"
+			event = "data: new\n\n"
+		case <-time.After(keepAlive):
+			event = ": nothing new\n\n"
 		}
-		if present, err := s.viewer(r); err != nil || present != viewer || !sleep(r.Context(), settle) { // who looks is not idle
+		if current, err := s.viewer(r); err != nil || current != viewer || !sleep(r.Context(), debounce) { // also resets the idle timer
 			return
 		}
 	}
 }
 
-func sleep(ctx context.Context, long time.Duration) bool {
+func sleep(ctx context.Context, duration time.Duration) bool {
 	select {
 	case <-ctx.Done():
 		return false
-	case <-time.After(long):
+	case <-time.After(duration):
 		return true
 	}
 }

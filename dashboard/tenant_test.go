@@ -14,7 +14,7 @@ import (
 )
 
 // The Application has the status of an earlier release, without deliveries.
-func TestPagesSayWhatIsOnlyInManifestWorks(t *testing.T) {
+func TestPagesWithoutManifestWorkAccess(t *testing.T) {
 	asAdmin, asTenant := open(t, hub(t)), open(t, interceptor.NewClient(hub(t), interceptor.Funcs{
 		List: func(ctx context.Context, next client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
 			if _, isWorks := list.(*workv1.ManifestWorkList); isWorks {

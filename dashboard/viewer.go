@@ -9,23 +9,24 @@ import (
 	"wheelwright.dev/wheelwright/dashboard/state"
 )
 
-// Viewer is a person who looks.
+// Viewer is an authenticated user and the objects visible to them.
 type Viewer struct {
-	// Client has the rights of the person.
+	// Client has the user's permissions.
 	Client client.WithWatch
 	State  *state.State
 	User   string
-	// ended is closed when nothing is watched any more.
-	ended <-chan struct{}
+	// done is closed when the watches stop.
+	done <-chan struct{}
 }
 
-// NewViewer begins to watch what a person may see, until ctx ends. Own is the namespace for those who may not look everywhere.
-func NewViewer(ctx context.Context, hubClient client.WithWatch, own string) (*Viewer, error) {
+// NewViewer watches the objects that a user may see until ctx is done. fallback is the namespace for users without
+// cluster-wide access.
+func NewViewer(ctx context.Context, hubClient client.WithWatch, fallback string) (*Viewer, error) {
 	user, err := packages.Hub{Client: hubClient}.User(ctx)
 	if err != nil {
 		return nil, err
 	}
-	namespace, err := state.Namespace(ctx, hubClient, own)
+	namespace, err := state.Namespace(ctx, hubClient, fallback)
 	if err != nil {
 		return nil, err
 	}
@@ -33,5 +34,5 @@ func NewViewer(ctx context.Context, hubClient client.WithWatch, own string) (*Vi
 	if err != nil {
 		return nil, err
 	}
-	return &Viewer{Client: hubClient, State: watched, User: user, ended: ctx.Done()}, nil
+	return &Viewer{Client: hubClient, State: watched, User: user, done: ctx.Done()}, nil
 }
