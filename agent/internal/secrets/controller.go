@@ -63,7 +63,7 @@ func Setup(mgr ctrl.Manager, seed []byte, accounts *identity.Accounts, hub *trus
 		})))
 	}
 	if err := builder.Complete(r); err != nil {
-		return fmt.Errorf("setting up the controller of EncryptedSecrets: %w", err)
+		return fmt.Errorf("setting up the EncryptedSecret controller: %w", err)
 	}
 	return nil
 }
