@@ -63,7 +63,7 @@ func SetupClaimsWithKey(mgr ctrl.Manager, publicKey string) error {
 		WatchesMetadata(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(claims), builder.WithPredicates(predicate.LabelChangedPredicate{})).
 		Complete(&Claims{spokeClient: mgr.GetClient(), spokeReader: mgr.GetAPIReader(), publicKey: publicKey})
 	if err != nil {
-		return fmt.Errorf("setting up the controller of ClusterClaims: %w", err)
+		return fmt.Errorf("setting up the ClusterClaim controller: %w", err)
 	}
 	return nil
 }
