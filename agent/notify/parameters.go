@@ -49,7 +49,7 @@ func decode(fields map[string]any) (*parameters, error) {
 	case params.URL != "" && params.URLSecretRef != nil:
 		return nil, errors.New("it has both url and urlSecretRef: remove one of them")
 	case params.URLSecretRef != nil && params.URLSecretRef.Name == "":
-		return nil, errors.New("urlSecretRef has no name: set it to that of a Secret")
+		return nil, errors.New("urlSecretRef has no name: set it to the name of a Secret")
 	}
 	return params, nil
 }
