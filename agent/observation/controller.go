@@ -86,7 +86,7 @@ func Setup(mgr ctrl.Manager, checker Checker, processes reader.Processes, keys <
 	}
 	var err error
 	if reconciler.watches.controller, err = builder.Build(reconciler); err != nil {
-		return fmt.Errorf("setting up the controller of Observations: %w", err)
+		return fmt.Errorf("setting up the Observation controller: %w", err)
 	}
 	return nil
 }
@@ -121,7 +121,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		return reconcile.Result{RequeueAfter: shortRecheck}, nil
 	}
 	if err != nil { // the previous answer may be stale
-		result = queryResult{reason: condition.ReasonUnknown, message: "the question cannot be answered: " + err.Error()}
+		result = queryResult{reason: condition.ReasonUnknown, message: "the query cannot be answered: " + err.Error()}
 		if apierrors.IsForbidden(err) { // retried too, but only an administrator can fix it
 			result.message = fmt.Sprintf("the agent lacks a permission: %v; %s", err, permission.Parse(err.Error()).AgentFix(true))
 		}
