@@ -78,11 +78,11 @@ func New(config *rest.Config, options cache.Options) (*Objects, error) {
 	options.ReaderFailOnMissingInformer = true
 	informers, err := cache.New(config, options)
 	if err != nil {
-		return nil, fmt.Errorf("making the cache of owned objects: %w", err)
+		return nil, fmt.Errorf("creating the cache of owned objects: %w", err)
 	}
 	client, err := dynamic.NewForConfigAndClient(config, options.HTTPClient)
 	if err != nil {
-		return nil, fmt.Errorf("making the client of single objects: %w", err)
+		return nil, fmt.Errorf("creating the dynamic client: %w", err)
 	}
 	objects.cache, objects.observed = informers, newObserved(client, options.Mapper, objects.wake)
 	return objects, nil
