@@ -15,7 +15,7 @@ func inherit(parent corev1alpha1.ComponentSpec, child *unstructured.Unstructured
 	account, _, _ := unstructured.NestedString(child.Object, "spec", "serviceAccountName")
 	if account == "" && parent.ServiceAccountName != "" {
 		if err := unstructured.SetNestedField(child.Object, parent.ServiceAccountName, "spec", "serviceAccountName"); err != nil {
-			return fmt.Errorf("naming the account of Component %s: %w", child.GetName(), err)
+			return fmt.Errorf("setting the ServiceAccount of Component %s: %w", child.GetName(), err)
 		}
 	}
 	if err := inheritRules(parent.IgnoreFields, "ignoreFields", child); err != nil {
