@@ -29,7 +29,7 @@ func encode(spec *corev1alpha1.ResourceTrackerSpec, resources []corev1alpha1.Tra
 	}
 	list, err := json.Marshal(resources)
 	if err != nil {
-		return fmt.Errorf("encoding what is tracked: %w", err)
+		return fmt.Errorf("encoding the tracked resources: %w", err)
 	}
 	spec.Compressed = gzipped.Encode(list)
 	if len(spec.Compressed) > maxCompressed || len(list) > maxDecoded {
