@@ -64,7 +64,7 @@ func SetupKeys(ctx context.Context, mgr ctrl.Manager, trust *Trust) error {
 		WithOptions(controller.Options{NeedLeaderElection: &needLeaderElection}).
 		Complete(keyring)
 	if err != nil {
-		return fmt.Errorf("setting up the controller of the hub's keys: %w", err)
+		return fmt.Errorf("setting up the keyring controller: %w", err)
 	}
 	// Load the keys now, or every Component would be rejected at startup.
 	_, err = keyring.Reconcile(ctx, reconcile.Request{NamespacedName: name})
@@ -158,7 +158,7 @@ func (k *Keyring) persist(ctx context.Context, accepted, delivered *corev1.Confi
 	}
 	accepted.Data = data
 	if err := k.trust.options.SpokeClient.Update(ctx, accepted); err != nil {
-		return fmt.Errorf("keeping the trusted keys in ConfigMap %s/%s: %w", accepted.Namespace, accepted.Name, err)
+		return fmt.Errorf("storing the trusted keys in ConfigMap %s/%s: %w", accepted.Namespace, accepted.Name, err)
 	}
 	return nil
 }

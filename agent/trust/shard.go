@@ -73,7 +73,7 @@ func (t *Trust) lockShard(ctx context.Context, key string) (*shard, error) {
 		err := t.options.SpokeClient.Get(ctx, types.NamespacedName{Namespace: stored.Namespace, Name: stored.Name}, stored)
 		if err != nil && !apierrors.IsNotFound(err) {
 			shard.mutex.Unlock()
-			return nil, fmt.Errorf("reading what was accepted from the hub, in ConfigMap %s/%s: %w", t.options.Namespace, shard.name, err)
+			return nil, fmt.Errorf("reading the accepted statements in ConfigMap %s/%s: %w", t.options.Namespace, shard.name, err)
 		}
 	}
 	shard.entries = map[string]string{}
@@ -94,7 +94,7 @@ func (t *Trust) persist(ctx context.Context, shard *shard, key string, current e
 		err = t.options.SpokeClient.Create(ctx, stored)
 	}
 	if err != nil {
-		return fmt.Errorf("recording what is accepted from the hub, in ConfigMap %s/%s: %w", t.options.Namespace, shard.name, err)
+		return fmt.Errorf("recording the accepted statement in ConfigMap %s/%s: %w", t.options.Namespace, shard.name, err)
 	}
 	shard.entries = entries
 	return nil
