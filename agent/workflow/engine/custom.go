@@ -136,7 +136,7 @@ func noteOf(fields json.RawMessage) string {
 	if len(fields) <= maxNote {
 		return string(fields)
 	}
-	return fmt.Sprintf("it was made in an earlier try and is not repeated, and its answer of %d bytes is lost: at most %d are kept from try to try",
+	return fmt.Sprintf("it ran in an earlier attempt and is not repeated, and its response of %d bytes is lost: at most %d are kept between attempts",
 		len(fields), maxNote)
 }
 
@@ -154,7 +154,7 @@ func (c *caller) callAction(ctx context.Context, call Call) Answered {
 	}
 	returns, err := encode(map[string]any{"$returns": orEmpty(outcome.Returns)})
 	if err != nil {
-		return Answered{Failure: &Failure{Reason: workflow.ReasonOutput, Text: fmt.Sprintf("what it returns cannot be encoded: %v", err)}}
+		return Answered{Failure: &Failure{Reason: workflow.ReasonOutput, Text: fmt.Sprintf("its return values cannot be encoded: %v", err)}}
 	}
 	return Answered{Returns: returns, Message: outcome.Message}
 }

@@ -84,7 +84,7 @@ func (e *Engine) Leave(ctx context.Context, change Change) workflow.Run {
 // begin resumes the stored run, or starts a new one.
 func (e *Engine) begin(change Change) (*pass, error) {
 	if change.ID == "" || change.Component.UID == "" {
-		return nil, fmt.Errorf("the change of Component %s/%s has no ID or no UID: both are needed to tell its steps from others",
+		return nil, fmt.Errorf("the change of Component %s/%s has no ID or no UID: both are needed to identify its steps",
 			change.Component.Namespace, change.Component.Name)
 	}
 	p := &pass{engine: e, change: change, now: metav1.NewTime(e.options.Clock.Now().UTC().Truncate(time.Second))}

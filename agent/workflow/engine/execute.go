@@ -253,7 +253,7 @@ func (p *pass) save(ctx context.Context, step Step) error {
 	if p.change.Save != nil && (builtinOf(step.Type) == nil || step.Type == workflow.TypeRunJob) {
 		p.summarize()
 		if err := p.change.Save(ctx, p.run.Copy()); err != nil {
-			return fmt.Errorf("storing how step %s has ended: %w", step.Name, err)
+			return fmt.Errorf("storing the result of step %s: %w", step.Name, err)
 		}
 	}
 	if p.onceSaved != nil {

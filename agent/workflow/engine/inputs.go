@@ -70,7 +70,7 @@ func pickOutputs(outputs []Output, returns map[string]json.RawMessage) (map[stri
 	}
 	encoded, err := encode(returns)
 	if err != nil {
-		return nil, failed(workflow.ReasonOutput, "what it returns cannot be encoded: %w", err)
+		return nil, failed(workflow.ReasonOutput, "its return values cannot be encoded: %w", err)
 	}
 	picked := map[string]json.RawMessage{}
 	for _, output := range outputs {

@@ -81,7 +81,7 @@ func request(ctx context.Context, vars wfhttp.RequestVars, runtime providertypes
 	}))
 	response, err := httpClient.Do(req)
 	if err != nil && sent.Load() && !isRepeatable(req.Method) {
-		return nil, failed(workflow.ReasonOutput, "it was sent and is not repeated, though no answer came: %w", err)
+		return nil, failed(workflow.ReasonOutput, "the request got no response, and is not safe to repeat: %w", err)
 	}
 	if err != nil {
 		return nil, err
@@ -89,7 +89,7 @@ func request(ctx context.Context, vars wfhttp.RequestVars, runtime providertypes
 	defer response.Body.Close()
 	body, err := outbound.ReadAll(response.Body, maxBody)
 	if err != nil {
-		return nil, failed(workflow.ReasonOutput, "reading the answer of %s: %w", req.URL.Host, err)
+		return nil, failed(workflow.ReasonOutput, "reading the response from %s: %w", req.URL.Host, err)
 	}
 	return &wfhttp.ResponseVars{Body: string(body), Header: response.Header, Trailer: response.Trailer, StatusCode: response.StatusCode}, nil
 }

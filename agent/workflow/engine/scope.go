@@ -47,7 +47,7 @@ func (p *pass) context(ctx context.Context) (map[string]any, error) {
 	if p.outputs == nil {
 		outputs, err := p.change.Actions.Outputs(ctx)
 		if err != nil {
-			return nil, fmt.Errorf("reading what was applied, for context.outputs: %w", err)
+			return nil, fmt.Errorf("reading the applied objects for context.outputs: %w", err)
 		}
 		p.outputs = orEmpty(outputs)
 	}

@@ -121,7 +121,7 @@ func (t *task) collect(result cuelang.Value, into *stepResult) (firstErr error) 
 			err = json.Unmarshal(encoded, &into.Returns)
 		}
 		if err != nil {
-			firstErr = failed(workflow.ReasonOutput, "what it returns cannot be read: %s", reasonOf(err))
+			firstErr = failed(workflow.ReasonOutput, "its return values cannot be read: %s", reasonOf(err))
 		}
 	}
 	into.Outputs = map[string]json.RawMessage{}

@@ -65,7 +65,7 @@ func keyOf(component types.UID, evaluated string) string { return string(compone
 func (w Workers) roundTrip(ctx context.Context, key, name string, req workerRequest) (workerResponse, error) {
 	encoded, err := encode(req)
 	if err != nil {
-		return workerResponse{}, fmt.Errorf("encoding what %s sees: %w", name, err)
+		return workerResponse{}, fmt.Errorf("encoding the input of %s: %w", name, err)
 	}
 	raw, err := w.Processes.Ask(ctx, key, name, encoded)
 	if err != nil {
@@ -73,7 +73,7 @@ func (w Workers) roundTrip(ctx context.Context, key, name string, req workerRequ
 	}
 	var resp workerResponse
 	if err := json.Unmarshal(raw, &resp); err != nil {
-		return workerResponse{}, fmt.Errorf("decoding what %s came to: %w", name, err)
+		return workerResponse{}, fmt.Errorf("decoding the result of %s: %w", name, err)
 	}
 	switch {
 	case len(resp.Problems) > 0:
