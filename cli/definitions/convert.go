@@ -44,7 +44,7 @@ func convert(object *unstructured.Unstructured) (imported, error) {
 		return imported{}, err
 	}
 	if problems := validation.IsDNS1123Subdomain(object.GetName()); len(problems) > 0 {
-		return imported{}, fmt.Errorf("the name %q cannot be that of an object: %s", object.GetName(), strings.Join(problems, ", "))
+		return imported{}, fmt.Errorf("the name %q is not a valid object name: %s", object.GetName(), strings.Join(problems, ", "))
 	}
 	if object.GetKind() == stepKind && object.GetName() == "apply-component" { // its template has only parameters, and would always succeed
 		return imported{}, errors.New("KubeVela implements it in Go: wheel import converts it to dependsOn")
@@ -93,7 +93,7 @@ func templateOf(object *unstructured.Unstructured) (string, error) {
 		return template, nil
 	}
 	if others := slices.Sorted(maps.Keys(schematic)); len(others) > 0 {
-		return "", fmt.Errorf("it is made with spec.schematic.%s: only definitions in CUE can be imported", others[0])
+		return "", fmt.Errorf("it uses spec.schematic.%s: only definitions in CUE can be imported", others[0])
 	}
 	return "", errors.New("it has no CUE: spec.schematic.cue.template is missing")
 }

@@ -34,7 +34,7 @@ func Import(ctx context.Context, bench *offline.Workbench, input io.Reader, opti
 		return nil, err
 	}
 	if err := os.MkdirAll(options.To, 0o755); err != nil {
-		return nil, fmt.Errorf("making the folder of definitions: %w", err)
+		return nil, fmt.Errorf("creating the folder of definitions: %w", err)
 	}
 	root, err := os.OpenRoot(options.To)
 	if err != nil {
@@ -88,7 +88,7 @@ func behaviorNote(object *unstructured.Unstructured) string {
 	if stage, _, _ := unstructured.NestedString(object.Object, "spec", "stage"); stage != cue.StagePostDispatch {
 		return ""
 	}
-	return "KubeVela applies it once the component is there, and Wheelwright together with the component"
+	return "KubeVela applies it after the component exists, and Wheelwright together with the component"
 }
 
 // write writes the file of a definition. It replaces different content only if overwrite is set.
@@ -107,10 +107,10 @@ func (i *importer) write(def imported) (Action, error) {
 	case err == nil && !i.overwrite:
 		return Skipped, fmt.Errorf("%s already exists and differs: --overwrite replaces it", file)
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
-		return Skipped, fmt.Errorf("reading what is there already: %w", err)
+		return Skipped, fmt.Errorf("reading the existing file: %w", err)
 	}
 	if err := i.folder.MkdirAll(def.folder, 0o755); err != nil {
-		return Skipped, fmt.Errorf("making the folder %s: %w", def.folder, err)
+		return Skipped, fmt.Errorf("creating the folder %s: %w", def.folder, err)
 	}
 	if err := i.folder.WriteFile(file, []byte(def.text), 0o644); err != nil {
 		return Skipped, fmt.Errorf("writing %s: %w", file, err)

@@ -39,7 +39,7 @@ func TestImportResults(t *testing.T) {
 		"a Wheelwright definition": {"apiVersion: core.wheelwright.dev/v1alpha1\nkind: ComponentDefinition\nmetadata: {name: a}", Skipped,
 			"it is not a KubeVela definition", false},
 		"terraform": {velaWith("ComponentDefinition", "a", "{schematic: {terraform: {configuration: x}}}"),
-			Skipped, "it is made with spec.schematic.terraform: only definitions in CUE can be imported", true},
+			Skipped, "it uses spec.schematic.terraform: only definitions in CUE can be imported", true},
 		"no template": {velaWith("TraitDefinition", "a", "{}"), Skipped,
 			"it has no CUE: spec.schematic.cue.template is missing", true},
 		"a template of another type": {velaWith("TraitDefinition", "a", "{schematic: {cue: {template: 1}}}"),
@@ -65,11 +65,11 @@ func TestImportResults(t *testing.T) {
 			Skipped, "the template is refused: expected operand", true,
 		},
 		"a path for a name": {vela("ComponentDefinition", "../../a", output), Skipped,
-			`the name "../../a" cannot be that of an object`, true},
-		"no name": {vela("ComponentDefinition", `""`, output), Skipped, `the name "" cannot be that of an object`, true},
+			`the name "../../a" is not a valid object name`, true},
+		"no name": {vela("ComponentDefinition", `""`, output), Skipped, `the name "" is not a valid object name`, true},
 		"a trait that KubeVela applies later": {
 			velaWith("TraitDefinition", "a", "{stage: PostDispatch, schematic: {cue: {template: 'patch: metadata: labels: a: context.output.kind'}}}"),
-			Written, "KubeVela applies it once the component is there", false,
+			Written, "KubeVela applies it after the component exists", false,
 		},
 		"a trait that reads live status": {
 			velaWith("TraitDefinition", "a", "{stage: PostDispatch, schematic: {cue: {template: 'patch: metadata: labels: a: context.output.status.phase'}}}"),

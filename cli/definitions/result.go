@@ -16,9 +16,9 @@ const (
 	Created    Action = "created"
 	Configured Action = "configured"
 	Unchanged  Action = "unchanged"
-	// Failed definitions were refused; Result.Reason says why.
+	// Failed definitions were refused; Result.Reason explains why.
 	Failed Action = "failed"
-	// Written definitions are in the folder now. Skipped ones are not; Result.Reason says why.
+	// Written definitions are in the folder now. Skipped ones are not; Result.Reason explains why.
 	Written Action = "written"
 	Skipped Action = "skipped"
 )

@@ -85,7 +85,7 @@ func splitEntry(entry metav1.ManagedFieldsEntry) (spec, rest *metav1.FieldsV1, e
 func fieldsOf(fields map[string]json.RawMessage) (*metav1.FieldsV1, error) {
 	content, err := json.Marshal(fields)
 	if err != nil {
-		return nil, fmt.Errorf("writing which fields are owned: %w", err)
+		return nil, fmt.Errorf("encoding managed fields: %w", err)
 	}
 	return &metav1.FieldsV1{Raw: content}, nil
 }
