@@ -32,7 +32,7 @@ func (d *demo) awaitReady(ctx context.Context, title string, observe func(*corev
 	start := time.Now()
 	err := d.follow(ctx, func(event watch.EventType, app *corev1alpha1.Application) (bool, error) {
 		if event == watch.Deleted {
-			return false, errors.New("application shop has been deleted by somebody else")
+			return false, errors.New("application shop has been deleted unexpectedly")
 		}
 		last = app
 		update(progress(app, time.Since(start)))

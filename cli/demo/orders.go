@@ -226,7 +226,7 @@ func limitMemory(ctx context.Context, cluster fleet.Cluster, namespace string) e
 
 // badChange asks for more memory than the operators of staging allow.
 func (d *changeDemo) badChange(ctx context.Context) error {
-	d.steps.Printf("\nThe next change asks for 2 GiB of memory. Containers in staging can have 1 GiB, which nobody has told the author.\n")
+	d.steps.Printf("\nThe next change asks for 2 GiB of memory. Containers in staging can have 1 GiB, which the author does not know.\n")
 	if err := limitMemory(ctx, d.clusterOf(1), "shop-staging"); err != nil {
 		return err
 	}

@@ -168,7 +168,7 @@ func (d *packagesDemo) upgrade(ctx context.Context) error {
 		}
 		files, err := d.hub.Files(ctx, published.Status.Resources)
 		if err == nil && (!strings.Contains(files["deployment.yaml"], "replicas: 3") || !strings.Contains(files["deployment.yaml"], "nginx:1.28") || files["service.yaml"] == "") {
-			err = fmt.Errorf("the upgrade made\n%s", files["deployment.yaml"])
+			err = fmt.Errorf("unexpected upgrade result:\n%s", files["deployment.yaml"])
 		}
 		return err
 	})

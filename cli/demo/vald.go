@@ -136,7 +136,7 @@ func (d *valdDemo) follow(ctx context.Context, title string, isDone func(watch.E
 			return nil
 		}
 	}
-	err = fmt.Errorf("the watch over ValdOperatorRelease search has ended before: %w; it stands at %+v", context.Cause(ctx), d.vor.Status)
+	err = fmt.Errorf("the watch of ValdOperatorRelease search ended early: %w; its status is %+v", context.Cause(ctx), d.vor.Status)
 	done(err)
 	return err
 }
@@ -157,7 +157,7 @@ func (d *valdDemo) show(ctx context.Context) error {
 			spokeClient.Get(ctx, types.NamespacedName{Namespace: d.vor.Namespace, Name: "vald-lb-gateway"}, gateways),
 		)
 		if err != nil {
-			return fmt.Errorf("looking at Vald on %s: %w", spoke.Name, err)
+			return fmt.Errorf("reading the Vald workloads on %s: %w", spoke.Name, err)
 		}
 		fmt.Fprintf(table, "%s\t%d\t%d\n", spoke.Name, agents.Status.ReadyReplicas, gateways.Status.ReadyReplicas)
 	}
