@@ -111,7 +111,7 @@ func (r *treeReader) lookUp(ctx context.Context, kind schema.GroupVersionKind, n
 	case slices.ContainsFunc(object.Sharers(found.Annotations), func(sharer object.Owner) bool { return sharer.UID == node.owner }):
 		r.readShared(ctx, found, node)
 	default:
-		node.Health, node.Message = Foreign, "it is there, but its labels do not say that it is this Component's"
+		node.Health, node.Message = Foreign, "it exists, but its labels do not name this Component"
 	}
 }
 
