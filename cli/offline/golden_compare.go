@@ -11,7 +11,7 @@ import (
 func (o caseOutput) mismatches(want expectation) []string {
 	switch {
 	case want.isEmpty():
-		return []string{"the case expects nothing: write expect, or run with --update to take what it gives"}
+		return []string{"the case expects nothing: write expect, or run with --update to record the actual result"}
 	case want.Error != "" && o.err == nil:
 		return []string{fmt.Sprintf("got no error, want one with this in it: %s", want.Error)}
 	case want.Error != "" && !strings.Contains(o.err.Error(), want.Error):
@@ -44,11 +44,11 @@ func (o caseOutput) mismatches(want expectation) []string {
 func compare(failures []string, field string, want, got any) []string {
 	wantYAML, err := yaml.Marshal(want)
 	if err != nil {
-		return append(failures, fmt.Sprintf("%s: what is expected cannot be written as YAML: %v", field, err))
+		return append(failures, fmt.Sprintf("%s: the expected value cannot be written as YAML: %v", field, err))
 	}
 	gotYAML, err := yaml.Marshal(got)
 	if err != nil {
-		return append(failures, fmt.Sprintf("%s: what was rendered cannot be written as YAML: %v", field, err))
+		return append(failures, fmt.Sprintf("%s: the actual value cannot be written as YAML: %v", field, err))
 	}
 	if string(wantYAML) == string(gotYAML) {
 		return failures

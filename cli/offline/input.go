@@ -33,7 +33,7 @@ func readComponent(ctx context.Context, file string) (*corev1alpha1.Component, e
 	decoder := json.NewDecoder(bytes.NewReader(content))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(component); err != nil {
-		return nil, fmt.Errorf("%s is no Component: %w", file, friendlyTypeError(err))
+		return nil, fmt.Errorf("%s is not a valid Component: %w", file, friendlyTypeError(err))
 	}
 	if component.Kind != "Component" || component.GroupVersionKind().Group != corev1alpha1.GroupVersion.Group {
 		return nil, fmt.Errorf("%s holds a %s of %s, want a Component of %s",

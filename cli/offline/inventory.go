@@ -117,7 +117,7 @@ func (i *inventory) stray(relPath string, text []byte) {
 		return
 	}
 	if parts := strings.Split(relPath, "/"); isKind(parts[0]) {
-		i.problem(relPath, fmt.Sprintf("the file belongs to no definition: those of one lie in %s/%s itself, not below it", parts[0], parts[1]))
+		i.problem(relPath, fmt.Sprintf("the file belongs to no definition: move it directly into %s/%s", parts[0], parts[1]))
 		return
 	}
 	i.problem(relPath, `the file holds no definition: move it to component/<name>/ or trait/<name>/, or give it a header, "name": {type: "component"}, and template: {...}`)

@@ -112,5 +112,5 @@ func schemaOf(src *parsedDefinition) (schema *Schema, err error) {
 
 // panicked converts a panic of the CUE evaluator into a problem.
 func panicked(failure any) cue.Problem {
-	return cue.Problem{Message: fmt.Sprintf("the CUE evaluator panicked over this definition: %v; write what is unusual in it in another way", failure)}
+	return cue.Problem{Message: fmt.Sprintf("the CUE evaluator panicked over this definition: %v; try rewriting its unusual constructs", failure)}
 }

@@ -144,7 +144,7 @@ func (r *Result) liveContext(live map[string]any) (cue.Context, error) {
 	result.Outputs = map[string]map[string]any{}
 	for name, entry := range live {
 		if _, ok := entry.(map[string]any); !ok {
-			return cue.Context{}, fmt.Errorf("what is live of output %q must be a map: the object or its status", name)
+			return cue.Context{}, fmt.Errorf("the live value of output %q must be a map: the object or its status", name)
 		}
 	}
 	for _, object := range r.Objects {

@@ -38,7 +38,7 @@ func TestVet(t *testing.T) {
 			"step/s.cue": "anything: 1", "a_test.cue": "a: {", "policy.cue": "p: {type: \"policy\"}\ntemplate: {}",
 		}, []string{
 			"broken.cue:1:5: expected '}', found 'EOF'",
-			"component/a/deep/x.cue: the file belongs to no definition: those of one lie in component/a itself, not below it",
+			"component/a/deep/x.cue: the file belongs to no definition: move it directly into component/a",
 			"component/empty: the folder holds no definition: it has no .cue file that is not a test",
 			`lost.cue: the file holds no definition: move it to component/<name>/ or trait/<name>/, or give it a header, "name": {type: "component"}, and template: {...}`,
 		}},
