@@ -192,7 +192,7 @@ func (h Hub) Publish(ctx context.Context, draft *v1alpha1.PackageRevision) (*v1a
 func (h Hub) User(ctx context.Context) (string, error) {
 	review := &authenticationv1.SelfSubjectReview{}
 	if err := h.Client.Create(ctx, review); err != nil {
-		return "", fmt.Errorf("asking the hub who you are: %w", err)
+		return "", fmt.Errorf("reading your username from the hub: %w", err)
 	}
 	return review.Status.UserInfo.Username, nil
 }

@@ -51,7 +51,7 @@ func (l Link) write(dir string) error {
 		err = writeAtomically(filepath.Join(dir, linkFile), string(text))
 	}
 	if err != nil {
-		return fmt.Errorf("noting which revision %s is from: %w", dir, err)
+		return fmt.Errorf("recording which revision %s is from: %w", dir, err)
 	}
 	return nil
 }
