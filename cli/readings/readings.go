@@ -38,7 +38,7 @@ type Listing struct {
 	Rows []Row
 	// NoDetails is true if the user may not read ManifestWorks. No row has Since then, and only those that are not healthy have a Revision.
 	NoDetails bool
-	// Incomplete says why rows are missing, or is empty.
+	// Incomplete explains why rows are missing, or is empty.
 	Incomplete string
 }
 
