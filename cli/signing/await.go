@@ -116,7 +116,7 @@ func (h Hub) deletedOwners(ctx context.Context) (map[string]bool, error) {
 		owners := &metav1.PartialObjectMetadataList{}
 		owners.SetGroupVersionKind(kind)
 		if err := h.Client.List(ctx, owners); err != nil {
-			return nil, fmt.Errorf("listing what works belong to: %w", err)
+			return nil, fmt.Errorf("listing the owners of works: %w", err)
 		}
 		for i := range owners.Items {
 			deleted[string(owners.Items[i].UID)] = !owners.Items[i].DeletionTimestamp.IsZero()
@@ -129,12 +129,12 @@ func (h Hub) deletedOwners(ctx context.Context) (map[string]bool, error) {
 func (h Hub) works(ctx context.Context, epoch string) ([]metav1.PartialObjectMetadata, error) {
 	selector, err := labels.Parse(fmt.Sprintf("%s=%s,%s!=%s", dispatch.KindLabel, dispatch.KindObject, dispatch.SigningEpochLabel, epoch))
 	if err != nil {
-		return nil, fmt.Errorf("selecting what is signed: %w", err)
+		return nil, fmt.Errorf("selecting signed works: %w", err)
 	}
 	found := &metav1.PartialObjectMetadataList{}
 	found.SetGroupVersionKind(workv1.GroupVersion.WithKind("ManifestWorkList"))
 	if err := h.Client.List(ctx, found, &client.ListOptions{LabelSelector: selector}); err != nil {
-		return nil, fmt.Errorf("listing what is signed: %w", err)
+		return nil, fmt.Errorf("listing signed works: %w", err)
 	}
 	return slices.DeleteFunc(found.Items, func(work metav1.PartialObjectMetadata) bool {
 		signed := dispatch.SigningEpochOf(&work)
