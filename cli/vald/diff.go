@@ -81,7 +81,7 @@ func listShipped(ctx context.Context, hubClient client.Client, vor *valdv1.ValdO
 	}
 	works := &workv1.ManifestWorkList{}
 	if err := hubClient.List(ctx, works, client.MatchingLabels{dispatch.OwnerUIDLabel: string(live.UID)}); err != nil {
-		return nil, fmt.Errorf("listing what was sent for ValdOperatorRelease %s/%s: %w", vor.Namespace, vor.Name, err)
+		return nil, fmt.Errorf("listing the works of ValdOperatorRelease %s/%s: %w", vor.Namespace, vor.Name, err)
 	}
 	for i := range works.Items {
 		work := &works.Items[i]
