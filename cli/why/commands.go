@@ -69,7 +69,7 @@ func (s *subject) edit() string {
 	labels := s.Component.Labels
 	if parent := labels[corev1alpha1.ComponentNameLabel]; parent != "" {
 		namespace := cmp.Or(labels[corev1alpha1.ComponentNamespaceLabel], s.Namespace)
-		return fmt.Sprintf("change Component %s/%s, or its definition, which makes this one", namespace, parent)
+		return fmt.Sprintf("change Component %s/%s, or its definition, which renders this one", namespace, parent)
 	}
 	if application := labels[corev1alpha1.ApplicationLabel]; application != "" {
 		return fmt.Sprintf("change component %s of Application %s on the hub",

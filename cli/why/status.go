@@ -35,9 +35,9 @@ func (s *subject) notObserved() *finding {
 			next:    "check again in a few seconds: " + s.wheel("why"),
 		}
 	}
-	because := fmt.Sprintf("is at generation %d since %s, and the agent has seen %d", component.Generation, since, component.Status.ObservedGeneration)
+	because := fmt.Sprintf("has been at generation %d for %s, and the agent has seen %d", component.Generation, since, component.Status.ObservedGeneration)
 	if component.Status.ObservedGeneration == 0 {
-		because = fmt.Sprintf("is there since %s, and the agent has never reconciled it", since)
+		because = fmt.Sprintf("has existed for %s, and the agent has never reconciled it", since)
 	}
 	return s.agentSilent(because)
 }
