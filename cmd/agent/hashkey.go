@@ -31,7 +31,7 @@ func hashKey(ctx context.Context, spokeClient client.Client, namespace string, o
 		return nil, err
 	}
 	if len(key) == 0 {
-		return nil, fmt.Errorf("the key of hashes is missing: Secret %s has no entry %q: restore it, or delete the Secret, and the agent makes "+
+		return nil, fmt.Errorf("the hash key is missing: Secret %s has no entry %q: restore it, or delete the Secret, and the agent makes "+
 			"a new key; Helm steps with the agent's permissions then need takeOver: true for the releases that they made before", name, hashKeyEntry)
 	}
 	return key, nil
@@ -54,7 +54,7 @@ func storedKey(ctx context.Context, spokeClient client.Client, name client.Objec
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("keeping a key in Secret %s: %w", name, err)
+		return nil, fmt.Errorf("storing a key in Secret %s: %w", name, err)
 	}
 	return secret.Data[hashKeyEntry], nil
 }
