@@ -115,7 +115,7 @@ func newManager(common *program.Options, scheme *runtime.Scheme) (ctrl.Manager, 
 	}
 	works, err := workclient.NewForConfigAndClient(mgr.GetConfig(), mgr.GetHTTPClient())
 	if err != nil {
-		return nil, fmt.Errorf("making a client for ManifestWorks: %w", err)
+		return nil, fmt.Errorf("creating a client for ManifestWorks: %w", err)
 	}
 	informers.Works = works.RESTClient()
 	return mgr, nil
