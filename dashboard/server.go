@@ -152,7 +152,7 @@ func (s *server) write(w http.ResponseWriter, r *http.Request, viewer *Viewer, p
 	}
 	var text bytes.Buffer
 	if err := s.pages[p.Template].ExecuteTemplate(&text, "layout.html", p); err != nil {
-		http.Error(w, "making the page: "+err.Error(), http.StatusInternalServerError)
+		http.Error(w, "rendering the page: "+err.Error(), http.StatusInternalServerError)
 		return
 	}
 	tag := fmt.Sprintf(`"%x"`, sha256.Sum256(text.Bytes()))
