@@ -75,7 +75,7 @@ func (a *Applier) takeFromTools(ctx context.Context, owner object.Owner, desired
 			err = client.IgnoreNotFound(a.writer.Patch(ctx, live, client.RawPatch(types.JSONPatchType, patch)))
 		}
 		if err != nil {
-			return fmt.Errorf("taking over fields that others wrote: %w", err)
+			return fmt.Errorf("taking over fields of other managers: %w", err)
 		}
 		return nil
 	})

@@ -90,7 +90,7 @@ func (a *Applier) describeConflicts(ctx context.Context, desired Object) string 
 		}
 	}
 	if len(conflicts) == 0 {
-		return "others change or delete it"
+		return "another writer keeps changing or deleting it"
 	}
 	return strings.Join(conflicts[:min(len(conflicts), maxNamed)], ", ")
 }

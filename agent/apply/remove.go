@@ -130,7 +130,7 @@ func (a *Applier) retryRemoval(
 			return fmt.Errorf("cannot be deleted: %w", err)
 		}
 	}
-	return fmt.Errorf("others changed it during each of the %d tries to delete it", maxAttempts)
+	return fmt.Errorf("it was modified concurrently during all %d attempts to delete it", maxAttempts)
 }
 
 // deleteObserved deletes exactly the object that was read, unless it is already terminating.

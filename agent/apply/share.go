@@ -53,7 +53,7 @@ func (a *Applier) share(ctx context.Context, owner object.Owner, desired Object,
 			return State{}, fmt.Errorf("reading it to share it: %w", err)
 		}
 	}
-	return State{}, fmt.Errorf("others changed it during each of the %d tries to share it", maxAttempts)
+	return State{}, fmt.Errorf("it was modified concurrently during all %d attempts to share it", maxAttempts)
 }
 
 // handOver transfers an object to its next existing sharer, which then applies its own rendering. It returns false if

@@ -44,7 +44,7 @@ func (a *Applier) removeContested(ctx context.Context, desired Object, isOwned b
 		}
 		err = a.writer.Patch(ctx, live, client.RawPatch(types.JSONPatchType, patch))
 		if err != nil && !apierrors.IsConflict(err) {
-			return nil, fmt.Errorf("taking over fields that others wrote: %w", err)
+			return nil, fmt.Errorf("taking over fields of other managers: %w", err)
 		}
 		response, applyErr = a.patch(ctx, desired, client.ForceOwnership)
 		if err == nil && applyErr == nil {
@@ -54,7 +54,7 @@ func (a *Applier) removeContested(ctx context.Context, desired Object, isOwned b
 	if applyErr != nil {
 		return nil, applyErr
 	}
-	return nil, fmt.Errorf("others changed it during each of the %d tries to take over its fields", maxAttempts)
+	return nil, fmt.Errorf("it was modified concurrently during all %d attempts to take over its fields", maxAttempts)
 }
 
 // takeFields returns a JSON patch that makes the agent the owner of the fields to remove, or nil if there are none.

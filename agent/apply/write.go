@@ -78,7 +78,7 @@ func (a *Applier) restoreSpec(ctx context.Context, desired Object, response *uns
 		err = a.writer.Patch(ctx, response, client.RawPatch(types.JSONPatchType, body), client.FieldOwner(FieldManager))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("removing what others added to its spec: %w", err)
+		return nil, fmt.Errorf("removing the spec fields of other managers: %w", err)
 	}
 	return response, nil
 }

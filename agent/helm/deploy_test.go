@@ -207,7 +207,7 @@ func TestForeignReleaseRequiresTakeOver(t *testing.T) {
 	if err := s.storage().Create(manual); err != nil {
 		t.Fatal(err)
 	}
-	s.refuses(helm.Upgrade, "upgrade", parameters, "was not made by Wheelwright")
+	s.refuses(helm.Upgrade, "upgrade", parameters, "was not installed by Wheelwright")
 	parameters["takeOver"] = true
 	s.must(helm.Upgrade, "take over", parameters)
 	s.must(helm.Uninstall, "delete", map[string]any{"release": "theirs"})
@@ -272,7 +272,7 @@ func TestInvalidParameters(t *testing.T) {
 		"a long timeout":     {helm.Uninstall, map[string]any{"timeout": "61m"}, "at most 1h"},
 		"no history":         {helm.Install, map[string]any{"chart": "x", "maxHistory": int64(0)}, "maxHistory"},
 		"non-map values":     {helm.Install, map[string]any{"chart": "x", "values": "a=b"}, "values must be a struct"},
-		"a wrong type":       {helm.Install, map[string]any{"chart": int64(3)}, "parameters are wrong"},
+		"a wrong type":       {helm.Install, map[string]any{"chart": int64(3)}, "invalid parameters"},
 		"no versions":        {helm.MigrateSchema, map[string]any{"chart": "x"}, "fromVersion"},
 	} {
 		t.Run(name, func(t *testing.T) {

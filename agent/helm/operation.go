@@ -206,7 +206,7 @@ func (o *operation) checkOwner(record *release.Release) error {
 	if o.ownedByComponent(record) || o.parameters.TakeOver {
 		return nil
 	}
-	owner := "was not made by Wheelwright"
+	owner := "was not installed by Wheelwright"
 	if uid := record.Labels[corev1alpha1.ComponentUIDLabel]; uid != "" {
 		owner = fmt.Sprintf("belongs to Component %s (uid %s)", record.Labels[corev1alpha1.ComponentNameLabel], uid)
 	}

@@ -184,7 +184,7 @@ func readParameters(request workflow.Request, known ...[]string) (*parameters, e
 		return nil, fmt.Errorf("its parameters cannot be encoded: %w", err)
 	}
 	if err := json.NewDecoder(bytes.NewReader(encoded)).Decode(params); err != nil {
-		return nil, fmt.Errorf("its parameters are wrong: %s", strings.TrimPrefix(err.Error(), "json: "))
+		return nil, fmt.Errorf("invalid parameters: %s", strings.TrimPrefix(err.Error(), "json: "))
 	}
 	if params.FloatValues {
 		params.Values = helmvalues.WithTypes(params.Values, params.IntegerValues)

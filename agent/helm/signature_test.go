@@ -100,7 +100,7 @@ func TestTakeOverKeepsHistory(t *testing.T) {
 	}
 	s.disown()
 	broken := map[string]any{"chart": s.save(newChart("3.0.0", invalidTemplate())), "rollbackOnFailure": true}
-	s.refuses(helm.Upgrade, "upgrade", broken, "was not made by Wheelwright", "takeOver: true")
+	s.refuses(helm.Upgrade, "upgrade", broken, "was not installed by Wheelwright", "takeOver: true")
 	broken["takeOver"] = true
 	s.fails(helm.Upgrade, "take over", broken, "NOT_A_NAME")
 	s.wantRecords("db", "1 superseded", "2 superseded", "3 failed", "4 deployed")

@@ -268,7 +268,7 @@ func TestHelmComponentSurvivesEdits(t *testing.T) {
 	s.create(s.web(`"values":{"nodeSelector":{"pool":"none"},"settings":{"not a key":"x"}}`))
 	testkit.Until(s.t, waitTimeout, "a retry shows the last error and the objects", func() string {
 		for _, version := range s.record.statuses("web") {
-			_, cause, _ := strings.Cut(pretty(version.Status.Conditions), "the last try failed")
+			_, cause, _ := strings.Cut(pretty(version.Status.Conditions), "the last attempt failed")
 			if strings.Contains(cause, "not a key") && len(version.Status.HelmReleases) == 1 {
 				return ""
 			}

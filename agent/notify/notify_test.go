@@ -248,7 +248,7 @@ func TestInvalidParameters(t *testing.T) {
 		"is not allowed":     {"url": "gopher://x"},
 		"the URL is invalid": {"url": "http://a b"},
 		"it names no host":   {"url": "http:///x"},
-		"parameters are wro": {"headers": map[string]any{"a": int64(1)}},
+		"invalid parameters": {"headers": map[string]any{"a": int64(1)}},
 	} {
 		_, err := s.finish(parameters)
 		wantError(t, err, true, want)

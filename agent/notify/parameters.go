@@ -43,7 +43,7 @@ func decode(fields map[string]any) (*parameters, error) {
 	decoder.UseNumber()
 	params := &parameters{}
 	if err := decoder.Decode(params); err != nil {
-		return nil, fmt.Errorf("its parameters are wrong: %s", strings.TrimPrefix(err.Error(), "json: "))
+		return nil, fmt.Errorf("invalid parameters: %s", strings.TrimPrefix(err.Error(), "json: "))
 	}
 	switch {
 	case params.URL != "" && params.URLSecretRef != nil:

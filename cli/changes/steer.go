@@ -102,7 +102,7 @@ func Rollback(original *v1alpha1.ChangeOrder, name, user string, fast bool) *v1a
 	spec := original.Spec
 	rollback := &v1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: original.Namespace, Name: cmp.Or(name, original.Name+"-back")}}
 	rollback.Spec = v1alpha1.ChangeOrderSpec{
-		Description: "takes back " + original.Name, Space: spec.Space, Workflow: spec.Workflow, InScopeSpaces: spec.InScopeSpaces,
+		Description: "rolls back " + original.Name, Space: spec.Space, Workflow: spec.Workflow, InScopeSpaces: spec.InScopeSpaces,
 		Reverts: original.Name, Fast: fast, Author: user, PromotedBy: user, PromoteTo: original.Status.Stages[0].Name,
 	}
 	return rollback

@@ -56,7 +56,7 @@ func TestImportResults(t *testing.T) {
 		"a package from elsewhere": {vela("WorkflowStepDefinition", "a", "import \"example.com/x\"\ny: x.y"), Skipped,
 			"a step can import only CUE's standard library", true},
 		"an unknown package": {vela("ComponentDefinition", "a", "import \"nothing\"\n"+output+"\ny: nothing.y"), Skipped,
-			"a definition can import nothing but CUE's standard library", true},
+			"a definition can import only CUE's standard library", true},
 		"processing": {vela("TraitDefinition", "a", "processing: http: {}\npatch: {}"), Skipped,
 			"processing is not supported", true},
 		"a component without output": {vela("ComponentDefinition", "a", "parameter: {}"), Skipped, "declares no output", true},

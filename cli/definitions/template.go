@@ -52,7 +52,7 @@ func (t *template) checkImports() error {
 			return fmt.Errorf("the template imports %s, which is not a valid path: %w", spec.Path.Value, err)
 		}
 		if first, _, _ := strings.Cut(name, "/"); first == velaPackages || strings.Contains(first, ".") {
-			return fmt.Errorf("the template imports %q: a definition can import nothing but CUE's standard library, and no package of KubeVela's", name)
+			return fmt.Errorf("the template imports %q: a definition can import only CUE's standard library, and no package of KubeVela's", name)
 		}
 	}
 	return nil

@@ -180,7 +180,7 @@ func (d *changeDemo) order(ctx context.Context, name string, edit func(*changev1
 }
 
 func (d *changeDemo) goodChange(ctx context.Context) error {
-	d.steps.Printf("\nAn image that runs without root is published in the base. An order brings it to all stages, each when the one before has proven it.\n")
+	d.steps.Printf("\nAn image that runs without root is published in the base. An order promotes it to each stage once the previous one is healthy.\n")
 	if err := d.publishBase(ctx, "first", "new-image", replace("nginx:1.27-alpine", "nginxinc/nginx-unprivileged:1.27-alpine")); err != nil {
 		return err
 	}
@@ -250,7 +250,7 @@ func (d *changeDemo) badChange(ctx context.Context) error {
 }
 
 func (d *changeDemo) fix(ctx context.Context) error {
-	d.steps.Printf("\nThe order is aborted. Another one brings the fix: 512 MiB.\n")
+	d.steps.Printf("\nThe order is aborted. Another one promotes the fix: 512 MiB.\n")
 	if err := d.publishBase(ctx, "more-memory", "less-memory", replace("2Gi", "512Mi")); err != nil {
 		return err
 	}

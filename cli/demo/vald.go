@@ -75,7 +75,7 @@ func (d *valdDemo) run(ctx context.Context) error {
 	if err := d.hubClient.Create(ctx, d.vor); err != nil {
 		return fmt.Errorf("creating ValdOperatorRelease search: %w", err)
 	}
-	if err := d.awaitCompleted(ctx, "bringing Vald to both clusters"); err != nil {
+	if err := d.awaitCompleted(ctx, "deploying Vald to both clusters"); err != nil {
 		return err
 	}
 	d.steps.Printf("\nOne more node for the standby, from 4 to 5. prod-eu has no part in that.\n")

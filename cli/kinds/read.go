@@ -25,7 +25,7 @@ func (k Kind) Read(ctx context.Context, cluster client.Reader, key client.Object
 		return nil, k.explain(err)
 	}
 	if key.Name != "" && len(found.Items) == 0 {
-		return nil, fmt.Errorf("%s %s is not on this cluster: %s get %s -A%s lists those that are", k.Kind, key, terminal.Program, k.Word(), terminal.Context)
+		return nil, fmt.Errorf("%s %s is not on this cluster: %s get %s -A%s lists the existing ones", k.Kind, key, terminal.Program, k.Word(), terminal.Context)
 	}
 	for i := range found.Items {
 		if err := k.expandSpec(&found.Items[i]); err != nil {
@@ -39,7 +39,7 @@ func (k Kind) Read(ctx context.Context, cluster client.Reader, key client.Object
 func (k Kind) Get(ctx context.Context, cluster client.Reader, key client.ObjectKey, into client.Object) error {
 	err := cluster.Get(ctx, key, into)
 	if apierrors.IsNotFound(err) {
-		return fmt.Errorf("there is no %s %s in namespace %s: %s get %s -n %s%s lists those that are",
+		return fmt.Errorf("there is no %s %s in namespace %s: %s get %s -n %s%s lists the existing ones",
 			k.Kind, key.Name, key.Namespace, terminal.Program, k.Word(), key.Namespace, terminal.Context)
 	}
 	if err != nil {

@@ -68,7 +68,7 @@ func (r *treeReader) outputs(ctx context.Context, level []*Node) ([]*Node, error
 			if ctx.Err() != nil {
 				return nil, ctx.Err()
 			}
-			parent.Unread = append(parent.Unread, readFailure("its ResourceTracker, which names what it owns", err))
+			parent.Unread = append(parent.Unread, readFailure("its ResourceTracker, which lists its objects", err))
 			continue
 		}
 		for _, resource := range resources {

@@ -158,7 +158,7 @@ func TestGoldenUpdate(t *testing.T) {
 		"in the middle":    {"expect:\n  outputs: []\n\n# live\nstatus: {workload: {ready: 1}}", "expect:\n" + outputsOfThing + "# live\nstatus: {workload: {ready: 1}}\n"},
 		"status only":      {"status: {workload: {ready: 1}}\nexpect: {healthy: false}\n", "status: {workload: {ready: 1}}\nexpect:\n  healthy: true\n"},
 		"all":              {"status: {workload: {ready: 1}}\n", "status: {workload: {ready: 1}}\nexpect:\n  exports:\n    ready: 1\n  healthy: true\n  message: 1 ready\n" + outputsOfThing},
-		"an error":         {"properties: {none: 1}\n", "properties: {none: 1}\nexpect:\n  error: 'unknown parameter \"none\": declared are big, size'\n"},
+		"an error":         {"properties: {none: 1}\n", "properties: {none: 1}\nexpect:\n  error: 'unknown parameter \"none\": the declared parameters are big, size'\n"},
 		"as it is":         {"properties: {none: 1}\nexpect: {error: none}\n", "properties: {none: 1}\nexpect: {error: none}\n"},
 	} {
 		t.Run(name, func(t *testing.T) {

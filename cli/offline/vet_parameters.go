@@ -124,5 +124,5 @@ func declaredText(names []string) string {
 		return "no parameters are declared here"
 	}
 	slices.Sort(names)
-	return "declared are " + strings.Join(names, ", ")
+	return "the declared parameters are " + strings.Join(names, ", ")
 }

@@ -101,8 +101,8 @@ outputs: [{name: "a", value: {apiVersion: "v1", kind: "T", spec: {
 }}}]
 `}, []string{
 			`component/a.cue:3:2: parameter "unused" is declared and nothing reads it: use it or remove it`,
-			`component/a.cue:9:9: parameter "imgae" is read and not declared: declared are base, image, inner, name, unused`,
-			`component/a.cue:10:5: parameter "inner.b" is read and not declared: declared are a`,
+			`component/a.cue:9:9: parameter "imgae" is read and not declared: the declared parameters are base, image, inner, name, unused`,
+			`component/a.cue:10:5: parameter "inner.b" is read and not declared: the declared parameters are a`,
 		}},
 		"parameters read as a whole, or left open": {map[string]string{
 			"component/a.cue": "parameters: {a: int, [string]: int}\noutputs: [{name: \"a\", value: {apiVersion: \"v1\", kind: \"T\", b: parameters.b, all: parameters}}]",
@@ -131,7 +131,7 @@ template: {
 }`}, []string{
 			"x.cue:3:28: parameter \"unused\" is declared and nothing reads it: use it or remove it",
 			"x.cue:4:10: output: the object has no kind",
-			`x.cue:5:54: parameter "none" is read and not declared: declared are health, unused`,
+			`x.cue:5:54: parameter "none" is read and not declared: the declared parameters are health, unused`,
 			"x.cue healthPolicy:1:11: context.outputs.svc: the definition declares no such output: there are more, output, service",
 		}},
 		"a composition": {map[string]string{"component/a.cue": `parameters: n: int

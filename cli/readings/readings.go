@@ -58,7 +58,7 @@ func Read(ctx context.Context, hubClient client.Client, app *corev1alpha1.Applic
 	case apierrors.IsForbidden(err):
 		listing.NoDetails = true
 		if joined, err = pairs.FromStatus(app); err != nil {
-			listing.Incomplete = "only what is not healthy is listed, because you may not read ManifestWorks, and " + err.Error()
+			listing.Incomplete = "only unhealthy components are listed, because you may not read ManifestWorks, and " + err.Error()
 		}
 	case err != nil:
 		return listing, fmt.Errorf("listing the works of Application %s/%s: %w", app.Namespace, app.Name, err)

@@ -134,7 +134,7 @@ func (s *subject) cycle(path []client.ObjectKey) *finding {
 	}
 	return &finding{
 		reason:  "DependencyCycle",
-		because: "waits in a circle: " + strings.Join(names, " → "),
+		because: "has a dependency cycle: " + strings.Join(names, " → "),
 		next:    "remove one of them from the dependsOn, or the properties, of another: " + s.edit(),
 	}
 }

@@ -67,11 +67,11 @@ func (s *subject) notRendered() *finding {
 	found := &finding{reason: cond.Reason, because: "is not rendered: " + detail(cond.Message)}
 	switch cond.Reason {
 	case condition.ReasonDefinitionNotFound:
-		found.next = fmt.Sprintf("%s def apply DIR, where the folder has what is missing; or another type: %s", terminal.Program, s.edit())
+		found.next = fmt.Sprintf("%s def apply DIR, with a folder that has the missing definition; or another type: %s", terminal.Program, s.edit())
 	case condition.ReasonInvalidProperties:
-		found.next = fmt.Sprintf("%s; %s schema %s --definitions DIR shows what it takes", s.edit(), terminal.Program, s.Component.Spec.Type)
+		found.next = fmt.Sprintf("%s; %s schema %s --definitions DIR lists its parameters", s.edit(), terminal.Program, s.Component.Spec.Type)
 	case condition.ReasonUnresolved:
-		found.next = cmp.Or(s.grant(cond.Message), "create what the properties take values from, or "+s.edit())
+		found.next = cmp.Or(s.grant(cond.Message), "create the object that the properties refer to, or "+s.edit())
 	case condition.ReasonWaitingForSecret, condition.ReasonEncryptionKeyMissing:
 		found.next = "on the hub, see condition " + condition.SecretsSynced + " of the Application that lists the Secret"
 	case condition.ReasonSecretForbidden, condition.ReasonSecretConflict, condition.ReasonSecretInvalid, condition.ReasonUntrusted, condition.ReasonReplayed:

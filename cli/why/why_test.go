@@ -188,14 +188,14 @@ func TestStages(t *testing.T) {
 	withContext.Context = "dev-eu"
 	const toAgent = `forbidden: User "system:serviceaccount:wheelwright-system:wheelwright-agent" cannot create resource "widgets" in API group ""`
 	const toAccount = `forbidden: User "system:serviceaccount:shop:deployer" cannot create resource "widgets" in API group ""`
-	const schema = "; wheel schema webservice --definitions DIR shows what it takes"
+	const schema = "; wheel schema webservice --definitions DIR lists its parameters"
 	check(t, map[string]testCase{
-		"no definition":        {rendered(condition.ReasonDefinitionNotFound, "ComponentDefinition webservice is not installed."), "is not rendered: ComponentDefinition webservice is not installed", "wheel def apply DIR, where the folder has what is missing; or another type: kubectl -n shop edit component.core.wheelwright.dev web"},
+		"no definition":        {rendered(condition.ReasonDefinitionNotFound, "ComponentDefinition webservice is not installed."), "is not rendered: ComponentDefinition webservice is not installed", "wheel def apply DIR, with a folder that has the missing definition; or another type: kubectl -n shop edit component.core.wheelwright.dev web"},
 		"broken definition":    {rendered(condition.ReasonDefinitionInvalid, "webservice/template.cue:7:3: no."), "is not rendered: webservice/template.cue:7:3: no", "correct line 7 of webservice/template.cue in definition webservice, then wheel vet DIR and wheel def apply DIR"},
 		"properties":           {rendered(condition.ReasonInvalidProperties, "spec.properties do not fit."), "is not rendered: spec.properties do not fit", "kubectl -n shop edit component.core.wheelwright.dev web" + schema},
 		"properties, from hub": {fromHub, "is not rendered: spec.properties do not fit", "change component front of Application shop on the hub" + schema},
 		"properties, nested":   {nested, "is not rendered: spec.properties do not fit", "change Component shop/site, or its definition, which renders this one" + schema},
-		"unresolved":           {rendered(condition.ReasonUnresolved, "no ConfigMap x."), "is not rendered: no ConfigMap x", "create what the properties take values from, or kubectl -n shop edit component.core.wheelwright.dev web"},
+		"unresolved":           {rendered(condition.ReasonUnresolved, "no ConfigMap x."), "is not rendered: no ConfigMap x", "create the object that the properties refer to, or kubectl -n shop edit component.core.wheelwright.dev web"},
 		"exceeded":             {rendered(condition.ReasonEvaluationExceeded, "It took 10s."), "is not rendered: It took 10s", "simplify the definition; wheel render shows it without a cluster; it is retried automatically"},
 		"suspended":            {withContext, "has a suspended workflow: step approve: suspended", "wheel workflow resume component web -n shop --context dev-eu"},
 		"waits for a Secret":   {rendered(condition.ReasonWaitingForSecret, "Waiting for Secret db."), "is not rendered: Waiting for Secret db", "on the hub, see condition SecretsSynced of the Application that lists the Secret"},
@@ -270,9 +270,9 @@ func TestDependencies(t *testing.T) {
 		"behind another": {withOthers(factsOf(web), map[string]*live.Node{"db": component("db", dependingOn("disk")), "disk": component("disk", unhealthy("full"))}),
 			"waits for Component shop/db, which waits for Component shop/disk, which is not healthy: full", "wheel tree component disk -n shop"},
 		"cycle": {withOthers(factsOf(web), map[string]*live.Node{"db": component("db", dependingOn("web"))}),
-			"waits for Component shop/db, which waits in a circle: shop/web → shop/db → shop/web",
+			"waits for Component shop/db, which has a dependency cycle: shop/web → shop/db → shop/web",
 			"remove one of them from the dependsOn, or the properties, of another: kubectl -n shop edit component.core.wheelwright.dev db"},
-		"itself": {factsOf(component("web", dependingOn("web"))), "waits in a circle: shop/web → shop/web",
+		"itself": {factsOf(component("web", dependingOn("web"))), "has a dependency cycle: shop/web → shop/web",
 			"remove one of them from the dependsOn, or the properties, of another: kubectl -n shop edit component.core.wheelwright.dev web"},
 		"healthy by now": {withOthers(factsOf(web), map[string]*live.Node{"db": component("db", healthy)}), "is not applied: Waiting", "wheel events component web -n shop"},
 		"not read":       {factsOf(web), "is not applied: Waiting", "wheel events component web -n shop"},

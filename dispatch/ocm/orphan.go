@@ -47,7 +47,7 @@ func (p *Dispatcher) orphan(ctx context.Context, key types.NamespacedName) (bool
 		// Patch a single field, to preserve fields of newer OCM releases.
 		patch := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"deleteOption":{"propagationPolicy":"Orphan","selectivelyOrphans":null}}}`))
 		if err := p.hubClient.Patch(ctx, work, patch); err != nil && !apierrors.IsNotFound(err) {
-			return false, fmt.Errorf("making work %s leave its objects behind: %w", key, err)
+			return false, fmt.Errorf("orphaning the objects of work %s: %w", key, err)
 		}
 		return false, nil
 	}

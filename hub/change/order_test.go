@@ -88,13 +88,13 @@ func TestManualPublishCannotOvertakeOrder(t *testing.T) {
 	team.order("greeting")
 	team.awaitOrder("greeting", changev1alpha1.PhaseWaiting, "is waiting for promotion")
 	draft := team.overtake()
-	published := team.publishHeld(draft, "ChangeOrder greeting brings this change to Space shop-prod: stage dev is waiting for promotion")
+	published := team.publishHeld(draft, "ChangeOrder greeting promotes this change to Space shop-prod: stage dev is waiting for promotion")
 	if err := <-published; err == nil || !strings.Contains(err.Error(), "its approval is withdrawn") {
 		t.Fatalf("approving it: %v", err)
 	}
 	// Aborting the order publishes nothing, and its message names the held revision.
 	team.abort("greeting")
-	team.awaitOrder("greeting", changev1alpha1.PhaseAborted, "PackageRevision shop.shop-prod.ahead would bring the change to Space shop-prod, and stays unpublished")
+	team.awaitOrder("greeting", changev1alpha1.PhaseAborted, "PackageRevision shop.shop-prod.ahead would promote the change to Space shop-prod, and stays unpublished")
 	report, err := team.admin.Report(t.Context(), "greeting")
 	testkit.Must(team, err)
 	if !slices.ContainsFunc(report.Records, func(record changev1alpha1.ChangeRecordSpec) bool { return record.Type == changev1alpha1.RecordHeld }) {

@@ -48,7 +48,7 @@ func CheckClusters(vor *valdv1.ValdOperatorRelease) Result {
 	for i, infrastructure := range vor.Spec.Infrastructure {
 		for j, cluster := range infrastructure.Clusters {
 			if infrastructure.Active && (cluster.ID == "" || cluster.Name == "") {
-				return Pending(fmt.Sprintf("%s has id %q and name %q: it needs both, and whoever creates the cluster sets the id",
+				return Pending(fmt.Sprintf("%s has id %q and name %q: it needs both, and the cluster's provisioner sets the id",
 					clusterPath{i, j}, cluster.ID, cluster.Name))
 			}
 		}

@@ -96,7 +96,7 @@ func planDriftPause(apps []corev1alpha1.Application, user string, duration time.
 		}
 	}
 	if unknown := named.Difference(found); len(unknown) > 0 {
-		return nil, fmt.Errorf("nothing of it is on %s", strings.Join(sets.List(unknown), ", "))
+		return nil, fmt.Errorf("it is not deployed on %s", strings.Join(sets.List(unknown), ", "))
 	}
 	if len(requests) == 0 {
 		return nil, errors.New("it has no Application on any cluster")

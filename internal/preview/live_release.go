@@ -62,7 +62,7 @@ func (r *run) findRecord(ctx context.Context, c *liveComparison, owner *instance
 	found, target := &record{component: secret.Labels[corev1alpha1.ComponentNameLabel]}, cmp.Or(stored.Namespace, secret.Namespace)
 	switch {
 	case found.component == "" && !rendered.takesOver:
-		c.Errors = append(c.Errors, fmt.Sprintf("release %s/%s was not made by Wheelwright: set takeOver: true", secret.Namespace, name))
+		c.Errors = append(c.Errors, fmt.Sprintf("release %s/%s was not installed by Wheelwright: set takeOver: true", secret.Namespace, name))
 	case found.component == "" && target != rendered.targets[name]:
 		c.Errors = append(c.Errors, fmt.Sprintf("release %s/%s is installed in namespace %s, not in %s: set targetNamespace: %[3]s", secret.Namespace, name, target, rendered.targets[name]))
 	}

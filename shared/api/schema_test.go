@@ -207,7 +207,7 @@ func TestSchemaValidation(t *testing.T) {
 		"a repository with a dot": {"Repository", "{metadata: {name: team.shop}}", "", "at most 63 characters and no dots"},
 		"fast without reverts":    {"ChangeOrder", order("fast: true"), "", "fast is only for an order that reverts another one"},
 		"fast revert":             {"ChangeOrder", order("reverts: a, fast: true"), order("reverts: a, fast: true"), ""},
-		"fast added later":        {"ChangeOrder", order("reverts: a, fast: true"), order("reverts: a"), "what a ChangeOrder carries, and where, cannot change"},
+		"fast added later":        {"ChangeOrder", order("reverts: a, fast: true"), order("reverts: a"), "the revision and scope of a ChangeOrder cannot change"},
 		"reverts changed":         {"ChangeOrder", order("reverts: b"), order("reverts: a"), "cannot change: create another one"},
 		"scope narrowed":          {"ChangeOrder", order("inScopeSpaces: [a]"), order("inScopeSpaces: [a, b]"), "cannot change: create another one"},
 		"order promoted":          {"ChangeOrder", order("inScopeSpaces: [a], fast: false, promoteTo: b, promotedBy: bob"), order("inScopeSpaces: [a]"), ""},

@@ -32,7 +32,7 @@ func TestCompileErrors(t *testing.T) {
 		},
 		"import beyond the standard library": {
 			files: map[string]string{"template.cue": "import \"example.com/x\"\noutputs: [x.y]"},
-			want:  []string{`webservice/template.cue:1:8: the import cannot be resolved: a definition can import nothing but CUE's standard library`},
+			want:  []string{`webservice/template.cue:1:8: the import cannot be resolved: a definition can import only CUE's standard library`},
 		},
 		"unused import": {
 			files: map[string]string{"template.cue": "import \"list\"\noutputs: []"},

@@ -213,7 +213,7 @@ func (e *explainer) unknown(path []string, key string, declared []string) {
 	case len(declared) == 0:
 		message += ": no parameters are declared here"
 	default:
-		message += ": declared are " + strings.Join(declared, ", ")
+		message += ": the declared parameters are " + strings.Join(declared, ", ")
 	}
 	e.reject(fieldPath, message)
 }

@@ -67,13 +67,13 @@ func TestCheckParameters(t *testing.T) {
 		}},
 		"unknown, near": {properties: `{` + requiredProperties + `,"imge":"x"}`, want: []string{`unknown parameter "imge": did you mean "image"?`}},
 		"unknown, far": {properties: `{` + requiredProperties + `,"zzzzzz":"x"}`, want: []string{
-			`unknown parameter "zzzzzz": declared are env, free, image, label, max, min, mode, port, probe, ratio, replicas, resources, short, storage, token, volumes`}},
+			`unknown parameter "zzzzzz": the declared parameters are env, free, image, label, max, min, mode, port, probe, ratio, replicas, resources, short, storage, token, volumes`}},
 		"unknown, nested": {properties: `{"image":"nginx","token":"t","resources":{"limits":{"cpu":"1","memry":"1"}}}`, want: []string{
 			`unknown parameter "resources.limits.memry": did you mean "resources.limits.memory"?`}},
 		"unknown, in a list": {properties: `{` + requiredProperties + `,"volumes":[{"name":"a"},{"name":"b","sise":1}]}`, want: []string{
 			`unknown parameter "volumes[1].sise": did you mean "volumes[1].size"?`}},
 		"unknown under this condition": {properties: `{` + requiredProperties + `,"seed":"s"}`, want: []string{
-			`unknown parameter "seed": declared are env, free, image, label, max, min, mode, port, probe, ratio, replicas, resources, short, storage, token, volumes`}},
+			`unknown parameter "seed": the declared parameters are env, free, image, label, max, min, mode, port, probe, ratio, replicas, resources, short, storage, token, volumes`}},
 		"missing under this condition": {properties: `{` + requiredProperties + `,"mode":"cluster"}`, want: []string{`missing required parameter "seed" (string)`}},
 		"missing in a list": {properties: `{` + requiredProperties + `,"volumes":[{"size":1}]}`, want: []string{
 			`missing required parameter "volumes[0].name" (string)`}},

@@ -124,7 +124,7 @@ func messageOf(err errors.Error) string {
 		message += ": " + cause.Error()
 	}
 	if strings.HasPrefix(strings.TrimPrefix(message, "builtin "), `package "`) {
-		return "the import cannot be resolved: a definition can import nothing but CUE's standard library"
+		return "the import cannot be resolved: a definition can import only CUE's standard library"
 	}
 	return message
 }

@@ -30,7 +30,7 @@ type Sighting struct {
 
 // References finds a definition's direct and indirect references to live objects.
 type References struct {
-	// declared are the fields and lets at the top level of all files.
+	// the declared parameters are the fields and lets at the top level of all files.
 	declared map[string][]ast.Node
 	// aliases maps names to the context paths that they refer to.
 	aliases map[string][]string

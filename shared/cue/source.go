@@ -24,7 +24,7 @@ type source struct {
 	forms []Form
 	// parameters is the field that declares the parameters: "parameters" or "parameter".
 	parameters string
-	// declared are the top-level fields of all files.
+	// the declared parameters are the top-level fields of all files.
 	declared map[string]*ast.Field
 	// readsOutputs is set if the definition refers to context.outputs, which is expensive to populate.
 	readsOutputs bool

@@ -193,7 +193,7 @@ template: {
 	wantError(t, err, "web/web.cue:6:35", "nobody")
 
 	_, err = NewCompiler().Component(definition.Definition{Name: "web", Files: map[string]string{"web.cue": "import \"vela/op\"\n\"web\": type: \"component\"\ntemplate: {\n\toutput: op.x\n}\n"}})
-	wantError(t, err, "web/web.cue:1:8", "nothing but CUE's standard library")
+	wantError(t, err, "web/web.cue:1:8", "only CUE's standard library")
 
 	for name, source := range map[string]string{
 		"no output":  `"web": {type: "component"}` + "\ntemplate: {parameter: {}}\n",

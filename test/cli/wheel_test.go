@@ -116,7 +116,7 @@ func TestUpAndDown(t *testing.T) {
 	t.Run("Deploy", func(t *testing.T) { testDeploy(t, filepath.Join(dir, "kubeconfig")) })
 
 	output, code = run(t, "down", "--dir", dir)
-	want(t, output, code, 0, "ending the fleet")
+	want(t, output, code, 0, "stopping the fleet")
 	expectNoProcesses(t, dir)
 	output, code = run(t, "down", "--dir", dir)
 	want(t, output, code, 1, "no fleet is running in "+dir)

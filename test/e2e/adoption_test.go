@@ -135,7 +135,7 @@ func TestAdoptChart(t *testing.T) {
 	}
 	hook := "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: %s, annotations: {helm.sh/hook: %[1]s}}"
 	deployment, _, _ := strings.Cut(changedWorkload(), "---")
-	a.wantLive("", a.deployed(chartOf(same), deploy.Release{Name: "web"}), true, "was not made by Wheelwright: set takeOver: true")
+	a.wantLive("", a.deployed(chartOf(same), deploy.Release{Name: "web"}), true, "was not installed by Wheelwright: set takeOver: true")
 	a.wantLive("", adopting(deployment, fmt.Sprintf(hook, "pre-install"), fmt.Sprintf(hook, "pre-upgrade")), true,
 		"+        image: web:2", "-        - name: OPTIONAL", "runs ConfigMap pre-upgrade", "3 to delete, 1 to change, 1 step to run")
 

@@ -126,7 +126,7 @@ func TestChartWaitsForConflictingRelease(t *testing.T) {
 	_, err := install.Run(chartWith(textConfig("web", "manual")), nil)
 	testkit.Must(t, err)
 	first := p.publish("first", chartOf(textConfig("web", "first")))
-	p.awaitCause("was not made by Wheelwright")
+	p.awaitCause("was not installed by Wheelwright")
 	_, err = action.NewUninstall(p.helmCLI()).Run(p.space.Name)
 	testkit.Must(t, err)
 	p.awaitRelease(first)

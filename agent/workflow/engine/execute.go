@@ -185,7 +185,7 @@ func (p *pass) recordResult(ctx context.Context, pos position, step Step, result
 			status.Failures, status.LastError, status.FailingSince = 0, "", nil
 		}
 		if status.LastError != "" {
-			result.Message += "; the last try failed: " + status.LastError
+			result.Message += "; the last attempt failed: " + status.LastError
 		}
 	}
 	status.Phase, status.Reason, status.Message = result.Phase, result.Reason, truncate(result.Message)

@@ -97,7 +97,7 @@ func patchObject(ctx context.Context, cluster client.Client, encoded []byte) ([]
 		return nil, err
 	}
 	if live.GetResourceVersion() != changed.GetResourceVersion() {
-		return nil, fmt.Errorf("%s %s was changed by others at the same time", changed.GetKind(), changed.GetName())
+		return nil, fmt.Errorf("%s %s was modified concurrently", changed.GetKind(), changed.GetName())
 	}
 	if !equality.Semantic.DeepEqual(live.Object, changed.Object) {
 		if err := cluster.Patch(ctx, changed, client.MergeFrom(live)); err != nil {

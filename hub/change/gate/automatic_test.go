@@ -360,7 +360,7 @@ func TestApprovalQueuesLaterCommits(t *testing.T) {
 	p.tick(12)
 	p.commit("c")
 	p.tick(5)
-	p.expectOrder("shop-3", changev1alpha1.PhaseSuperseded, condition.ReasonSuperseded, "nobody has promoted it beyond stage staging")
+	p.expectOrder("shop-3", changev1alpha1.PhaseSuperseded, condition.ReasonSuperseded, "was not promoted beyond stage staging")
 	p.expectKeys("a b c first", "shop-staging")
 	p.expectKeys("a first", "shop-prod-eu")
 }

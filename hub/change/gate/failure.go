@@ -34,7 +34,7 @@ func (e *evaluation) endIfStuck() {
 		e.end(changev1alpha1.PhaseAborted, condition.ReasonSuperseded, fmt.Sprintf("revision %d takes its place, since it was blocked: %s", pending.Status.Revision, e.decision.Message))
 	case e.hasArrived && e.Order.Spec.Automatic && e.Order.Spec.Reverts == "":
 		e.end(changev1alpha1.PhaseSuperseded, condition.ReasonSuperseded, fmt.Sprintf(
-			"revision %d takes its place, since nobody has promoted it beyond stage %s", pending.Status.Revision, e.Order.Spec.PromoteTo))
+			"revision %d replaces it, because it was not promoted beyond stage %s", pending.Status.Revision, e.Order.Spec.PromoteTo))
 	}
 }
 

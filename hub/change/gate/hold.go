@@ -75,7 +75,7 @@ func heldBy(order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) stri
 	if ready := meta.FindStatusCondition(order.Status.Conditions, condition.Ready); ready != nil {
 		message = ready.Message
 	}
-	return fmt.Sprintf("ChangeOrder %s brings this change to Space %s: %s", order.Name, space.Name, message)
+	return fmt.Sprintf("ChangeOrder %s promotes this change to Space %s: %s", order.Name, space.Name, message)
 }
 
 // Withheld is a manually approved revision that would deliver an order's change to a Space ahead of the order. Its
@@ -89,7 +89,7 @@ type Withheld struct {
 
 // String returns the message for the order's status and log.
 func (w Withheld) String() string {
-	return fmt.Sprintf("PackageRevision %s would bring the change to Space %s, and stays unpublished until it is approved again", w.Revision.Name, w.Space)
+	return fmt.Sprintf("PackageRevision %s would promote the change to Space %s, and stays unpublished until it is approved again", w.Revision.Name, w.Space)
 }
 
 // Withholds returns the revisions that the order holds, by name: those whose approval is pending or was withdrawn.

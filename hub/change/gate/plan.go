@@ -75,9 +75,9 @@ func NewPlan(facts Facts, workflow changev1alpha1.WorkflowSpec) (*Plan, error) {
 		p.warn("in no stage, and so unchanged: %s", strings.Join(unstaged, ", "))
 	}
 	if keepsBase(facts) {
-		p.warn("Space %s keeps the change, and its next revision brings it again: fix or revert it there", base.Name)
+		p.warn("Space %s keeps the change, and its next revision reintroduces it: fix or revert it there", base.Name)
 	} else if facts.Order.Spec.Reverts != "" && p.stageOf[base.Name] == "" {
-		p.warn("Space %s is in no stage, and keeps the change: publish it without that, or the next order brings it back", base.Name)
+		p.warn("Space %s is in no stage, and keeps the change: publish it without that, or the next order reintroduces it", base.Name)
 	}
 	plan.Warnings = p.warnings
 	if len(p.problems) > 0 {

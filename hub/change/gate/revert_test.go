@@ -121,7 +121,7 @@ func TestRollbackWarnsIfBaseKeepsChange(t *testing.T) {
 	f.change("broken")
 	f.finish("broken")
 	f.create("back", func(spec *changev1alpha1.ChangeOrderSpec) { spec.Reverts, spec.PromoteTo = "broken", "dev" })
-	want := "Space shop is in no stage, and keeps the change: publish it without that, or the next order brings it back"
+	want := "Space shop is in no stage, and keeps the change: publish it without that, or the next order reintroduces it"
 	if got := f.get("back").Status.Warnings; !slices.Contains(got, want) {
 		t.Errorf("the warnings are %q", got)
 	}

@@ -253,7 +253,7 @@ func (e *evaluation) leftInBase() []string {
 			numbers = append(numbers, strconv.FormatInt(revision.Status.Revision, 10))
 		}
 	}
-	return []string{fmt.Sprintf("Space %s keeps the changes of its revisions %s, which other Spaces had before ChangeOrder %s: the next order brings them to %s again",
+	return []string{fmt.Sprintf("Space %s keeps the changes of its revisions %s, which other Spaces had before ChangeOrder %s: the next order promotes them to %s again",
 		line.base.Name, strings.Join(numbers, ", "), e.Order.Spec.Reverts, strings.Join(spaces, ", "))}
 }
 

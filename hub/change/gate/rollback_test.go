@@ -57,7 +57,7 @@ func TestRollbackWarnsOfKeptChanges(t *testing.T) {
 	back := s.run("back", 10, reverting("all"))
 	s.expectKeys("a first", "shop", "shop-dev", "shop-staging", "shop-prod-eu")
 	s.expectKeys("first", "shop-prod-us")
-	want := "Space shop keeps the changes of its revisions 2, which other Spaces had before ChangeOrder all: the next order brings them to shop-prod-us again"
+	want := "Space shop keeps the changes of its revisions 2, which other Spaces had before ChangeOrder all: the next order promotes them to shop-prod-us again"
 	if back.Status.Phase != changev1alpha1.PhaseComplete || !slices.Equal(back.Status.Warnings, []string{want}) {
 		t.Errorf("phase = %s, warnings = %q", back.Status.Phase, back.Status.Warnings)
 	}

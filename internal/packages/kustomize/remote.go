@@ -15,7 +15,7 @@ import (
 )
 
 // ErrIncomplete is the error of a build that needs a download which the package does not have.
-var ErrIncomplete = errors.New("the package is not complete: publish it with wheel deploy or wheel pkg publish, which download what it refers to")
+var ErrIncomplete = errors.New("the package is not complete: publish it with wheel deploy or wheel pkg publish, which download its dependencies")
 
 // errPending aborts a build that needs a download. It never reaches users, because the build is retried.
 var errPending = errors.New("it is not downloaded yet")

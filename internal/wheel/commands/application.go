@@ -49,7 +49,7 @@ func (i *applicationInspection) addFlags(command *cobra.Command) {
 	flags.StringVar(&i.spokes.Hub, "context", "", "context of the hub in the kubeconfig")
 	flags.StringToStringVar(&i.spokes.Contexts, "cluster-context", nil, "contexts of clusters in the kubeconfig, as CLUSTER=CONTEXT; default: the cluster's own name")
 	flags.StringVar(&i.spokes.Proxy, "cluster-proxy", "", "URL of the service of OCM's cluster-proxy, for clusters without a context; it gets your token for the hub")
-	flags.StringVar(&i.spokes.ProxyCA, "cluster-proxy-ca", "", "file with the certificates of that service; default: those of this machine")
+	flags.StringVar(&i.spokes.ProxyCA, "cluster-proxy-ca", "", "file with the certificates of that service; default: the system's certificates")
 	flags.StringVarP(&i.output, "output", "o", "", "json or yaml; default: human-readable output")
 }
 

@@ -50,11 +50,11 @@ func deployCommand() *cobra.Command {
 	flags := command.Flags()
 	flags.StringVarP(&o.deployment.Hub.Namespace, "namespace", "n", "default", "namespace on the hub, and default namespace on the clusters")
 	flags.StringVar(&o.context, "context", "", "context of the hub in the kubeconfig")
-	flags.StringSliceVar(&o.clusters, "clusters", nil, "clusters to deploy to; default: those of the last run")
+	flags.StringSliceVar(&o.clusters, "clusters", nil, "clusters to deploy to; default: as in the last run")
 	flags.StringVar(&o.selector, "cluster-selector", "", "labels of the clusters to deploy to, such as env=prod")
-	flags.StringVar(&o.deployment.ServiceAccount, "service-account", "", "ServiceAccount to deploy with, on the clusters or with --hub on the hub; default: that of the last run")
-	flags.StringSliceVar(&o.deployment.Secrets, "secret", nil, `Secrets of the namespace on the hub to copy to the clusters, or "" for none; default: those of the last run`)
-	flags.StringSliceVar(&o.deployment.DependsOn, "depends-on", nil, `Spaces that must be healthy on a cluster first, as NAME or NAMESPACE/NAME, or "" for none; default: those of the last run`)
+	flags.StringVar(&o.deployment.ServiceAccount, "service-account", "", "ServiceAccount to deploy with, on the clusters or with --hub on the hub; default: as in the last run")
+	flags.StringSliceVar(&o.deployment.Secrets, "secret", nil, `Secrets of the namespace on the hub to copy to the clusters, or "" for none; default: as in the last run`)
+	flags.StringSliceVar(&o.deployment.DependsOn, "depends-on", nil, `Spaces that must be healthy on a cluster first, as NAME or NAMESPACE/NAME, or "" for none; default: as in the last run`)
 	flags.StringVar(&o.deployment.Repository, "package-repository", "", `Repository of a new package; default: the namespace's Repository that requires approval, or else "default"`)
 	flags.BoolVar(&o.protect, "deletion-protection", true, "keep bound volumes, and wait for confirmation before many clusters are emptied; an existing Space keeps its setting by default")
 	flags.BoolVar(&o.deployment.AwaitsStages, "wait-for-stages", false, "also wait while automatic orders promote the revision, with a line for each stage")
@@ -87,7 +87,7 @@ func addChartFlags(flags *pflag.FlagSet, chart *deploy.RemoteChart, release *dep
 // addRenderingFlags adds the flags, other than those for values, that change the objects of a chart.
 func addRenderingFlags(flags *pflag.FlagSet, release *deploy.Release) {
 	flags.StringArrayVar(&release.PatchFiles, "patches", nil, "file with patches for the chart's objects and hooks: a strategic merge patch, or the patches of a kustomization")
-	flags.StringVar(&release.TargetNamespace, "target-namespace", "", "namespace on the clusters to install the chart into; default: that of -n")
+	flags.StringVar(&release.TargetNamespace, "target-namespace", "", "namespace on the clusters to install the chart into; default: the value of -n")
 }
 
 func addDownloadFlags(flags *pflag.FlagSet, chart *deploy.RemoteChart) {

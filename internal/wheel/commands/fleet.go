@@ -212,7 +212,7 @@ func downCommand() *cobra.Command {
 			}
 			steps := terminal.NewSteps(command.OutOrStdout())
 			defer steps.Close()
-			return steps.Run("ending the fleet", func() error {
+			return steps.Run("stopping the fleet", func() error {
 				if err := posix.Kill(state.Pid, syscall.SIGTERM); err != nil {
 					return fmt.Errorf("stopping process %d: %w", state.Pid, err)
 				}

@@ -81,7 +81,7 @@ func TestGetAllKinds(t *testing.T) {
 			{[]string{word, name, "-o", "yaml"}, 0, "\nkind: " + kind.Kind + "\n"},
 			{[]string{word, "-o", "jsonpath={.items[*].metadata.name}"}, 0, word},
 			{[]string{word, name, "-o", "jsonpath={.metadata.name}"}, 0, word},
-			{[]string{word, "missing"}, 1, kind.Kind + " " + f.namespace + "/missing is not on this cluster: wheel get " + word + " -A lists those that are"},
+			{[]string{word, "missing"}, 1, kind.Kind + " " + f.namespace + "/missing is not on this cluster: wheel get " + word + " -A lists the existing ones"},
 			{[]string{word, "-o", "xml"}, 1, `unknown output "xml": use wide, name, json, yaml or jsonpath=TEMPLATE`},
 			{[]string{word, name, "-A"}, 1, "omit -A"},
 			{[]string{word, "-A"}, 0, "NAMESPACE "},

@@ -155,7 +155,7 @@ func treeSubjectCommand() *cobra.Command {
 			}
 		}
 		if index := slices.IndexFunc(o.clusters, func(cluster string) bool { return !shown[cluster] }); index >= 0 {
-			return fmt.Errorf("nothing of Space %s is on %s", target.Space().Name, o.clusters[index])
+			return fmt.Errorf("Space %s is not deployed on %s", target.Space().Name, o.clusters[index])
 		}
 		return o.print(command, nodes[target.Space().Name])
 	})

@@ -121,7 +121,7 @@ func TestInspectComponents(t *testing.T) {
 		f.awaitOutput(whyCommand, []string{"component", "lonely"}, "waits for Component "+f.namespace+"/absent, which is not on this cluster.")
 		f.component("egg", inline("plain", plainSource), dependsOn("hen"))
 		f.component("hen", inline("plain", plainSource), dependsOn("egg"))
-		f.awaitOutput(whyCommand, []string{"component", "egg"}, "in a circle: "+f.namespace+"/egg → "+f.namespace+"/hen → "+f.namespace+"/egg.")
+		f.awaitOutput(whyCommand, []string{"component", "egg"}, "dependency cycle: "+f.namespace+"/egg → "+f.namespace+"/hen → "+f.namespace+"/egg.")
 	})
 	t.Run("render errors", func(t *testing.T) {
 		f := f.forSubtest(t)

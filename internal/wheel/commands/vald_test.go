@@ -83,7 +83,7 @@ func TestValdRenderCommandWarns(t *testing.T) {
 	output, warnings, err := valdRender(t, "-f", vor, "--env-file", environment, "--capability", "agent")
 	want := []string{
 		"warning: " + environment + ":4: AGENT_PODS is not a Vald setting",
-		`warning: nothing is delivered yet: spec.infrastructure[1].clusters[0] has id "" and name "dev-eu": it needs both, and whoever creates the cluster sets the id`,
+		`warning: nothing is delivered yet: spec.infrastructure[1].clusters[0] has id "" and name "dev-eu": it needs both, and the cluster's provisioner sets the id`,
 		`warning: a ValdRelease waits: cluster "prod-eu" has no node with the labels namespace=search and type=general`,
 		`warning: a ValdRelease waits: cluster "" has no node with the labels namespace=search and type=general`, "",
 	}

@@ -115,7 +115,7 @@ func (r Request) plan(apps []corev1alpha1.Application, user string) ([]*corev1al
 		}
 	}
 	if unknown := named.Difference(found); len(unknown) > 0 {
-		return nil, fmt.Errorf("nothing of %s is on %s", r.Subject.Name, strings.Join(sets.List(unknown), ", "))
+		return nil, fmt.Errorf("%s is not deployed on %s", r.Subject.Name, strings.Join(sets.List(unknown), ", "))
 	}
 	return planned, nil
 }

@@ -77,7 +77,7 @@ type WorkflowReference struct {
 }
 
 // ChangeOrderSpec describes a change and how far it may go.
-// +kubebuilder:validation:XValidation:rule="self.space == oldSelf.space && self.workflow == oldSelf.workflow && self.author == oldSelf.author && has(self.packageRevision) == has(oldSelf.packageRevision) && (!has(self.packageRevision) || self.packageRevision == oldSelf.packageRevision) && has(self.reverts) == has(oldSelf.reverts) && (!has(self.reverts) || self.reverts == oldSelf.reverts) && self.?fast.orValue(false) == oldSelf.?fast.orValue(false) && has(self.inScopeSpaces) == has(oldSelf.inScopeSpaces) && (!has(self.inScopeSpaces) || self.inScopeSpaces == oldSelf.inScopeSpaces)",message="what a ChangeOrder carries, and where, cannot change: create another one"
+// +kubebuilder:validation:XValidation:rule="self.space == oldSelf.space && self.workflow == oldSelf.workflow && self.author == oldSelf.author && has(self.packageRevision) == has(oldSelf.packageRevision) && (!has(self.packageRevision) || self.packageRevision == oldSelf.packageRevision) && has(self.reverts) == has(oldSelf.reverts) && (!has(self.reverts) || self.reverts == oldSelf.reverts) && self.?fast.orValue(false) == oldSelf.?fast.orValue(false) && has(self.inScopeSpaces) == has(oldSelf.inScopeSpaces) && (!has(self.inScopeSpaces) || self.inScopeSpaces == oldSelf.inScopeSpaces)",message="the revision and scope of a ChangeOrder cannot change: create another one"
 // +kubebuilder:validation:XValidation:rule="!self.?fast.orValue(false) || has(self.reverts)",message="fast is only for an order that reverts another one: leave it out"
 // +kubebuilder:validation:XValidation:rule="!has(self.promoteTo) || has(self.promotedBy)",message="promotedBy must name who promotes the change"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.decisions) || has(self.decisions)",message="a decision cannot be removed"
@@ -298,7 +298,7 @@ type ChangeOrderStatus struct {
 // +kubebuilder:printcolumn:name="Next",type=string,JSONPath=`.status.next`
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
-// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 50",message="the name of a ChangeOrder must have at most 50 characters, since names of what it makes begin with it"
+// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 50",message="the name of a ChangeOrder must have at most 50 characters, because it prefixes the names of generated objects"
 type ChangeOrder struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`

@@ -322,7 +322,7 @@ type SpaceStatus struct {
 // +kubebuilder:printcolumn:name="Chart",type=string,priority=1,JSONPath=`.status.versions[0].charts[0].version`
 // +kubebuilder:printcolumn:name="Commit",type=string,priority=1,JSONPath=`.status.versions[0].commit`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
-// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 45",message="the name of a Space must have at most 45 characters, since names of what it releases begin with it"
+// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 45",message="the name of a Space must have at most 45 characters, because it prefixes the names of its Applications"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.upstream) || self.spec.upstream != self.metadata.name",message="a Space cannot take changes from itself"
 type Space struct {
 	metav1.TypeMeta   `json:",inline"`

@@ -112,7 +112,7 @@ type JobRun struct {
 }
 
 // ResourceTrackerSpec lists the objects of one Component.
-// +kubebuilder:validation:XValidation:rule="!has(self.compressed) || !has(self.resources)",message="what is tracked stands either in resources or in compressed"
+// +kubebuilder:validation:XValidation:rule="!has(self.compressed) || !has(self.resources)",message="resources and compressed are mutually exclusive"
 type ResourceTrackerSpec struct {
 	// component that owns the objects.
 	Component TrackedOwner `json:"component"`

@@ -12,7 +12,7 @@ const (
 )
 
 // RepositorySpec describes a repository of packages.
-// +kubebuilder:validation:XValidation:rule="(has(self.type) && self.type == 'git') == has(self.git)",message="a repository of type git, and only such a one, has the field git"
+// +kubebuilder:validation:XValidation:rule="(has(self.type) && self.type == 'git') == has(self.git)",message="the field git must be set if and only if the type is git"
 // +kubebuilder:validation:XValidation:rule="has(self.type) == has(oldSelf.type) && (!has(self.type) || self.type == oldSelf.type) && (!has(self.git) || !has(oldSelf.git) || self.git.repo == oldSelf.git.repo && has(self.git.directory) == has(oldSelf.git.directory) && (!has(self.git.directory) || self.git.directory == oldSelf.git.directory))",message="type, git.repo and git.directory cannot change: create another Repository"
 type RepositorySpec struct {
 	// type is git to read and write published revisions in a git repository, or cluster to store them on the hub.
@@ -95,7 +95,7 @@ type RepositoryStatus struct {
 // +kubebuilder:printcolumn:name="Packages",type=integer,JSONPath=`.status.packages`
 // +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
 // +kubebuilder:printcolumn:name="Address",type=string,JSONPath=`.spec.git.repo`
-// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 63 && !self.metadata.name.contains('.')",message="the name of a Repository must have at most 63 characters and no dots, since names of what it holds begin with it and a dot"
+// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 63 && !self.metadata.name.contains('.')",message="the name of a Repository must have at most 63 characters and no dots, because it prefixes the names of its revisions"
 type Repository struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
