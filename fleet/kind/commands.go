@@ -8,7 +8,7 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 )
 
-// image is ours, as it is built and loaded.
+// image is the tag of the locally built Wheelwright image.
 const image = "wheelwright/wheelwright:fleet"
 
 // hubInfo is what 'clusteradm get token' prints.
@@ -17,7 +17,7 @@ type hubInfo struct {
 	APIServer string `json:"hub-apiserver"`
 }
 
-// inspectCommand fails where no registry has an image.
+// inspectCommand fails if no registry has an image.
 func inspectCommand(image string) []string { return []string{"docker", "manifest", "inspect", image} }
 
 // imageCommands build our image from a checkout, and a placeholder for images that no registry has, and save them as an archive.
@@ -41,8 +41,8 @@ func tokenCommand(hub string) []string {
 	return []string{"clusteradm", "get", "token", "--output", "json", "--kubeconfig", hub}
 }
 
-// joinCommand makes a cluster ask the hub to be let in. This machine reaches the hub on loopback, the cluster's agents by the name
-// of its container.
+// joinCommand requests a cluster's registration. The host reaches the hub on loopback, but the cluster's agents need
+// its container name.
 func joinCommand(spoke, name string, hub hubInfo) []string {
 	return []string{
 		"clusteradm", "join", "--cluster-name", name, "--hub-token", hub.Token, "--hub-apiserver", hub.APIServer,

@@ -39,12 +39,12 @@ func TestCommands(t *testing.T) {
 	}
 }
 
-func TestWhatIsMissingIsSaid(t *testing.T) {
+func TestCheckReportsMissingTools(t *testing.T) {
 	down := errors.New("cannot connect to the Docker daemon")
 	for name, c := range map[string]struct {
 		installed []string
 		docker    error
-		want      []string // words of the error; none for no error
+		want      []string // substrings of the error; empty for success
 	}{
 		"Everything":   {installed: []string{"docker", "clusteradm"}},
 		"Nothing":      {want: []string{"needs docker", "needs clusteradm", "go install"}},
@@ -64,15 +64,15 @@ func TestWhatIsMissingIsSaid(t *testing.T) {
 			}
 			for _, words := range c.want {
 				if !strings.Contains(err.Error(), words) {
-					t.Errorf("%q does not say %q", err, words)
+					t.Errorf("%q does not contain %q", err, words)
 				}
 			}
 		})
 	}
 }
 
-// Arguments hold the token of the hub: an error, which ends up in logs, must not.
-func TestAnErrorShowsNoArguments(t *testing.T) {
+// Arguments contain the hub's token, which must not leak into logs through an error.
+func TestRunErrorOmitsArguments(t *testing.T) {
 	_, err := run(t.Context(), []string{"sh", "-c", "echo broken >&2; exit 3", "a-secret-token"})
 	if err == nil || !strings.Contains(err.Error(), "broken") || strings.Contains(err.Error(), "a-secret-token") {
 		t.Errorf("got %v", err)

@@ -62,7 +62,7 @@ func (f *Fleet) loadImages(name string) error {
 	return nil
 }
 
-// installOCM makes the hub a hub, and lets the spokes in.
+// installOCM initializes the hub, and joins and accepts the spokes.
 func (f *Fleet) installOCM(ctx context.Context) error {
 	if _, err := run(ctx, initCommand(f.hub.Kubeconfig)); err != nil {
 		return err
@@ -114,7 +114,7 @@ func (f *Fleet) installHub(ctx context.Context) error {
 	return err
 }
 
-// enableAddon has the agent installed on every spoke, and returns when OCM finds all of them available.
+// enableAddon enables the addon on every spoke, and waits until it is available.
 func (f *Fleet) enableAddon(ctx context.Context) error {
 	if _, err := run(ctx, enableCommand(f.hub.Kubeconfig, f.names()[1:])); err != nil {
 		return err

@@ -1,5 +1,3 @@
-// Package kind brings up a fleet of kind clusters with OCM's own programs, and Wheelwright as users install it: our image is built
-// and loaded, the hub's chart installed, and the agent enabled as an addon. It needs Docker and clusteradm.
 package kind
 
 import (
@@ -27,17 +25,17 @@ const (
 	nodeReady = 5 * time.Minute
 )
 
-// Options of a fleet.
+// Options configures a fleet.
 type Options struct {
-	// Dir is where kubeconfigs, images and, in the end, logs go.
+	// Dir holds kubeconfigs, image archives and collected logs.
 	Dir string
-	// NodeImage is that of the clusters' nodes; empty is kind's own.
+	// NodeImage is the image of the nodes. If empty, kind's default is used.
 	NodeImage string
 	// Spokes to join; names are unique, and none is "hub".
 	Spokes []fleet.Spoke
 	// Images of workloads. The clusters pull those that a registry has. Others get a placeholder, which starts and does nothing.
 	Images []string
-	// Progress is told of each step.
+	// Progress is called for each step.
 	Progress fleet.Progress
 }
 
@@ -53,8 +51,8 @@ type Fleet struct {
 
 var _ fleet.Fleet = &Fleet{}
 
-// Up makes the fleet, in the place of one that an earlier run has left, and returns when every part of it is ready. It takes
-// minutes. A start that fails leaves logs, but no clusters.
+// Up creates the fleet, replacing any left by an earlier run, and waits until it is ready. This takes minutes. A failed
+// startup leaves logs, but no clusters.
 func Up(ctx context.Context, options Options) (f *Fleet, err error) {
 	if err := check(ctx, exec.LookPath, run); err != nil {
 		return nil, err
@@ -77,7 +75,7 @@ func Up(ctx context.Context, options Options) (f *Fleet, err error) {
 	)
 }
 
-// createClusters makes them one after the other: together they are slower, and time out, on small machines.
+// createClusters runs sequentially, because concurrent creation is slower and times out on small machines.
 func (f *Fleet) createClusters(ctx context.Context) error {
 	for _, name := range f.names() {
 		if err := f.delete(name); err != nil {
@@ -102,7 +100,8 @@ func (f *Fleet) createClusters(ctx context.Context) error {
 	return nil
 }
 
-// create makes a cluster. Kind knows no contexts: when ctx ends, the cluster is taken away until kind notices.
+// create creates a cluster. kind does not support contexts, so on cancellation the cluster is deleted repeatedly until
+// kind returns.
 func (f *Fleet) create(ctx context.Context, name string) error {
 	created := make(chan error, 1)
 	go func() {
@@ -130,7 +129,7 @@ func (f *Fleet) kubeconfig(name string) string {
 	return filepath.Join(f.options.Dir, name+".kubeconfig")
 }
 
-// names of all clusters, the hub's first.
+// names returns the names of all clusters, starting with the hub.
 func (f *Fleet) names() []string {
 	names := []string{hubName}
 	for _, spoke := range f.options.Spokes {
@@ -139,19 +138,19 @@ func (f *Fleet) names() []string {
 	return names
 }
 
-// Hub is the fleet's hub.
+// Hub returns the hub cluster.
 func (f *Fleet) Hub() fleet.Cluster { return f.hub }
 
-// Spokes are the fleet's other clusters.
+// Spokes returns the spoke clusters.
 func (f *Fleet) Spokes() []fleet.Cluster { return f.spokes }
 
-// Done is closed by Stop: containers do not end by themselves.
+// Done returns a channel that only Stop closes, because the containers do not exit on their own.
 func (f *Fleet) Done() <-chan struct{} { return f.stopped }
 
-// Err is nil: see Done.
+// Err always returns nil; see Done.
 func (f *Fleet) Err() error { return nil }
 
-// Stop deletes all clusters. Before, it collects their logs, unless ctx has ended.
+// Stop deletes all clusters. It collects their logs first, unless ctx is canceled.
 func (f *Fleet) Stop(ctx context.Context) error {
 	var failures []error
 	f.stopping.Do(func() {

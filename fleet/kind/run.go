@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// tools are the programs that a fleet is made with, and how to get them.
+// tools maps each required program to its installation hint.
 var tools = map[string]string{
 	"docker":     "see https://docs.docker.com/engine/install",
 	"clusteradm": "run 'go install open-cluster-management.io/clusteradm/cmd/clusteradm@v1.3.1'",
@@ -18,7 +18,7 @@ var tools = map[string]string{
 // runner runs a command and returns what it prints.
 type runner func(ctx context.Context, command []string) ([]byte, error)
 
-// check says everything that is missing at once.
+// check reports all missing prerequisites together.
 func check(ctx context.Context, find func(string) (string, error), run runner) error {
 	var missing []error
 	for _, name := range []string{"docker", "clusteradm"} {
@@ -35,13 +35,13 @@ func check(ctx context.Context, find func(string) (string, error), run runner) e
 	return nil
 }
 
-// run is the runner of this machine. An error names the program and its verb only: arguments may hold tokens.
+// run executes a command. Errors name only the program and its verb, because arguments may contain tokens.
 func run(ctx context.Context, command []string) ([]byte, error) {
-	var output, complaints bytes.Buffer
+	var output, stderr bytes.Buffer
 	program := exec.CommandContext(ctx, command[0], command[1:]...)
-	program.Stdout, program.Stderr = &output, &complaints
+	program.Stdout, program.Stderr = &output, &stderr
 	if err := program.Run(); err != nil {
-		return nil, fmt.Errorf("%s %s: %w: %s", command[0], command[1], err, strings.TrimSpace(complaints.String()))
+		return nil, fmt.Errorf("%s %s: %w: %s", command[0], command[1], err, strings.TrimSpace(stderr.String()))
 	}
 	return output.Bytes(), nil
 }
