@@ -1,4 +1,4 @@
-// Package loopback picks ports on 127.0.0.1 for the programs of a fleet to listen on.
+// Package loopback picks ports on 127.0.0.1 for the programs of a fleet to listen on. Start with FreePorts.
 package loopback
 
 import (
@@ -9,17 +9,16 @@ import (
 	"syscall"
 )
 
-// Ports are picked from below those that the kernel gives to outgoing connections: otherwise
-// such a connection could sit on the port of a server that a test has stopped for a while.
+// Ports are picked below the ephemeral range, or an outgoing connection could occupy the port of a server that a test
+// has temporarily stopped.
 const (
 	firstPort = 20000
 	lastPort  = 32000
 	tries     = 200
 )
 
-// FreePorts returns n different ports that nobody listens on. Another program may take one of
-// them before the caller listens on it, so that the caller must be able to try again with
-// other ports: see Taken.
+// FreePorts returns n distinct unused ports. Another program may take one before the caller binds it, so the caller
+// must be able to retry; see Taken.
 func FreePorts(n int) ([]int, error) {
 	var held []net.Listener
 	defer func() {
@@ -39,7 +38,7 @@ func FreePorts(n int) ([]int, error) {
 	return picked, nil
 }
 
-// CheckFree fails when somebody listens on the port, and says what to do about it.
+// CheckFree returns an error with a remedy if the port is in use.
 func CheckFree(port int) error {
 	listener, err := listen(port)
 	if errors.Is(err, syscall.EADDRINUSE) {
@@ -51,7 +50,7 @@ func CheckFree(port int) error {
 	return listener.Close()
 }
 
-// Taken is what a program's output holds when its port turned out to be taken.
+// Taken returns the text that a program logs when its port is in use.
 func Taken() string { return syscall.EADDRINUSE.Error() }
 
 func listenAnywhere() (net.Listener, error) {

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestFreePortsDifferAndAreFree(t *testing.T) {
+func TestFreePorts(t *testing.T) {
 	ports, err := FreePorts(50)
 	if err != nil {
 		t.Fatal(err)
@@ -26,7 +26,7 @@ func TestFreePortsDifferAndAreFree(t *testing.T) {
 	}
 }
 
-func TestTakenPortIsNamedWithAWayOut(t *testing.T) {
+func TestCheckFreeReportsPortInUse(t *testing.T) {
 	listener, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
