@@ -23,10 +23,10 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/internal/reconcile"
 )
 
-// DefaultNamespace is where addons run that say nothing else. Every managed cluster has it.
+// DefaultNamespace is the default install namespace of addons. Every managed cluster has it.
 const DefaultNamespace = "open-cluster-management-agent-addon"
 
-// leaseGrace is how long an addon may go without renewing its lease: five times a minute.
+// leaseGrace is how long an addon may go without renewing its lease: five lease durations of one minute.
 const leaseGrace = 5 * time.Minute
 
 // AgentOptions configure the agent of one cluster. All but CheckInterval are required.
@@ -34,11 +34,11 @@ type AgentOptions struct {
 	HubConfig   *rest.Config
 	SpokeConfig *rest.Config
 	ClusterName string
-	// CheckInterval is how often each lease is looked at though nothing happens to it. Default 30 seconds.
+	// CheckInterval is how often each lease is rechecked without an event. It defaults to 30 seconds.
 	CheckInterval time.Duration
 }
 
-// Agent tells the hub which addons of one cluster live, by the leases that they renew there.
+// Agent reports the availability of a cluster's addons to the hub, based on their leases.
 type Agent struct {
 	options     AgentOptions
 	hubClient   addonclient.Interface
@@ -64,13 +64,13 @@ func NewAgent(options AgentOptions) (*Agent, error) {
 	return &Agent{options: options, hubClient: hubClient, spokeClient: spokeClient}, nil
 }
 
-// Run reports until ctx ends.
+// Run reports until ctx is canceled.
 func (a *Agent) Run(ctx context.Context) error {
 	hub := addoninformers.NewSharedInformerFactoryWithOptions(a.hubClient, 0, addoninformers.WithNamespace(a.options.ClusterName))
 	spoke := informers.NewSharedInformerFactory(a.spokeClient, 0)
 	a.addons = hub.Addon().V1alpha1().ManagedClusterAddOns()
 	loop := reconcile.NewPersistent("addon-leases", backoffCap)
-	// The lease of an addon has its name.
+	// An addon's lease has the same name as the addon.
 	for _, informer := range []cache.SharedIndexInformer{a.addons.Informer(), spoke.Coordination().V1().Leases().Informer()} {
 		if err := loop.Watch(informer, reconcile.Name); err != nil {
 			return fmt.Errorf("cannot watch the addons of cluster %s: %w", a.options.ClusterName, err)
@@ -86,11 +86,11 @@ func (a *Agent) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// report is the reconcile of one addon of the cluster.
+// report reconciles one addon of the cluster.
 func (a *Agent) report(ctx context.Context, name string) (time.Duration, error) {
 	addon, err := a.addons.Lister().ManagedClusterAddOns(a.options.ClusterName).Get(name)
 	if err != nil {
-		return 0, client.IgnoreNotFound(err) // most leases are of something else
+		return 0, client.IgnoreNotFound(err) // most leases do not belong to an addon
 	}
 	if addon.Status.HealthCheck.Mode == addonv1alpha1.HealthCheckModeCustomized {
 		return 0, nil // the addon's own manager reports
@@ -104,8 +104,8 @@ func (a *Agent) report(ctx context.Context, name string) (time.Duration, error) 
 	return a.options.CheckInterval, setStatus(ctx, a.hubClient, addon, status)
 }
 
-// available says what the addon's lease means. It is read from the cluster, not from a cache: a cluster that does not answer
-// must not look like an addon that is dead.
+// available derives the Available condition from the addon's lease. It reads the lease live, so that an unreachable
+// cluster is not mistaken for a dead addon.
 func (a *Agent) available(ctx context.Context, addon *addonv1alpha1.ManagedClusterAddOn) (metav1.Condition, error) {
 	condition := metav1.Condition{Type: addonv1alpha1.ManagedClusterAddOnConditionAvailable}
 	lease, err := a.spokeClient.CoordinationV1().Leases(namespaceOf(addon)).Get(ctx, addon.Name, metav1.GetOptions{})
@@ -134,6 +134,6 @@ func namespaceOf(addon *addonv1alpha1.ManagedClusterAddOn) string {
 }
 
 func installNamespace(addon *addonv1alpha1.ManagedClusterAddOn) *string {
-	//lint:ignore SA1019 clusteradm writes it still, and OCM goes by it
+	//lint:ignore SA1019 clusteradm still writes it, and OCM still reads it
 	return &addon.Spec.InstallNamespace
 }

@@ -24,7 +24,7 @@ func startAgent(t *testing.T, cluster string, checkInterval time.Duration) {
 	run(t, agent.Run)
 }
 
-// newLease makes the lease of an addon, renewed some time ago.
+// newLease creates the lease of an addon, renewed some time ago.
 func newLease(t *testing.T, namespace, addon string, ago time.Duration) *coordinationv1.Lease {
 	t.Helper()
 	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: addon}}
@@ -33,23 +33,23 @@ func newLease(t *testing.T, namespace, addon string, ago time.Duration) *coordin
 	return lease
 }
 
-// What happens to a lease is seen at once: here nobody looks again for an hour.
-func TestAnAddonIsAsAvailableAsItsLease(t *testing.T) {
+// Lease events are handled immediately. The periodic check runs only once an hour here.
+func TestAvailabilityFollowsLease(t *testing.T) {
 	cluster := newCluster(t, "leases").Name
 	testkit.Must(t, hub.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: DefaultNamespace}}))
 	startAgent(t, cluster, time.Hour)
-	for name, row := range map[string]struct{ spec, status, want string }{ // namespaces
+	for name, tc := range map[string]struct{ spec, status, want string }{ // namespaces
 		"by-default": {want: DefaultNamespace},
 		"by-spec":    {spec: "kube-public", want: "kube-public"},
 		"by-status":  {spec: "kube-public", status: "kube-system", want: "kube-system"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			addon := &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: cluster, Name: name}}
-			*installNamespace(addon) = row.spec
+			*installNamespace(addon) = tc.spec
 			testkit.Must(t, hub.Create(t.Context(), addon))
-			patchStatus(t, addon, `{"namespace":"`+row.status+`"}`)
+			patchStatus(t, addon, `{"namespace":"`+tc.status+`"}`)
 			awaitAvailable(t, addon, metav1.ConditionUnknown, "ManagedClusterAddOnLeaseNotFound")
-			lease := newLease(t, row.want, name, time.Hour)
+			lease := newLease(t, tc.want, name, time.Hour)
 			awaitAvailable(t, addon, metav1.ConditionFalse, "ManagedClusterAddOnLeaseUpdateStopped")
 			lease.Spec.RenewTime = &metav1.MicroTime{Time: time.Now()}
 			testkit.Must(t, hub.Update(t.Context(), lease))
@@ -60,8 +60,8 @@ func TestAnAddonIsAsAvailableAsItsLease(t *testing.T) {
 	}
 }
 
-// Nothing happens to the lease of an agent that has died.
-func TestALeaseThatIsNotRenewedEnds(t *testing.T) {
+// A dead agent causes no lease event, so the periodic check must detect it.
+func TestLeaseExpires(t *testing.T) {
 	cluster := newCluster(t, "dying").Name
 	newLease(t, "default", "dying", leaseGrace-3*time.Second)
 	startAgent(t, cluster, 100*time.Millisecond)
@@ -71,7 +71,7 @@ func TestALeaseThatIsNotRenewedEnds(t *testing.T) {
 	awaitAvailable(t, addon, metav1.ConditionFalse, "ManagedClusterAddOnLeaseUpdateStopped")
 }
 
-func TestAnAddonThatChecksItselfIsLeftToIt(t *testing.T) {
+func TestCustomHealthCheckIsSkipped(t *testing.T) {
 	cluster := newCluster(t, "customized").Name
 	custom := &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: cluster, Name: "custom"}}
 	testkit.Must(t, hub.Create(t.Context(), custom))
@@ -82,7 +82,7 @@ func TestAnAddonThatChecksItselfIsLeftToIt(t *testing.T) {
 	awaitAvailable(t, other, metav1.ConditionUnknown, "ManagedClusterAddOnLeaseNotFound")
 	testkit.Must(t, hub.Get(t.Context(), client.ObjectKeyFromObject(custom), custom))
 	if len(custom.Status.Conditions) > 0 {
-		t.Errorf("the agent has said %+v", custom.Status.Conditions)
+		t.Errorf("unexpected conditions %+v", custom.Status.Conditions)
 	}
 }
 
@@ -95,6 +95,6 @@ func patchStatus(t *testing.T, addon *addonv1alpha1.ManagedClusterAddOn, status 
 func awaitAvailable(t *testing.T, addon *addonv1alpha1.ManagedClusterAddOn, status metav1.ConditionStatus, reason string) {
 	t.Helper()
 	awaitAddon(t, addon.Namespace, addon.Name, func(addon *addonv1alpha1.ManagedClusterAddOn) error {
-		return has(addon, addonv1alpha1.ManagedClusterAddOnConditionAvailable, status, reason)
+		return hasCondition(addon, addonv1alpha1.ManagedClusterAddOnConditionAvailable, status, reason)
 	})
 }

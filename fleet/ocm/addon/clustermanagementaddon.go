@@ -18,10 +18,10 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/internal/mergepatch"
 )
 
-// placed are the names of the ClusterManagementAddOns that placements decide about.
+// placed returns the names of the ClusterManagementAddOns with the Placements install strategy.
 func (h *Hub) placed(metav1.Object) []string {
 	var names []string
-	managements, _ := h.managements.Lister().List(labels.Everything()) // a cache has no errors
+	managements, _ := h.managements.Lister().List(labels.Everything()) // listing a cache cannot fail
 	for _, management := range managements {
 		if management.Spec.InstallStrategy.Type == addonv1alpha1.AddonInstallStrategyPlacements {
 			names = append(names, management.Name)
@@ -30,7 +30,7 @@ func (h *Hub) placed(metav1.Object) []string {
 	return names
 }
 
-// syncManagement is the reconcile of one ClusterManagementAddOn.
+// syncManagement reconciles one ClusterManagementAddOn.
 func (h *Hub) syncManagement(ctx context.Context, name string) (time.Duration, error) {
 	management, err := h.managements.Lister().Get(name)
 	if err != nil {
@@ -55,7 +55,7 @@ func (h *Hub) syncManagement(ctx context.Context, name string) (time.Duration, e
 	return 0, h.install(ctx, management)
 }
 
-// install gives the addon to the clusters that its placements select, and takes it from all others.
+// install enables the addon on the clusters that its placements select, and disables it on all others.
 func (h *Hub) install(ctx context.Context, management *addonv1alpha1.ClusterManagementAddOn) error {
 	selected, err := h.selected(management.Spec.InstallStrategy.Placements)
 	if err != nil {
@@ -83,7 +83,7 @@ func (h *Hub) install(ctx context.Context, management *addonv1alpha1.ClusterMana
 	return errors.Join(failures...)
 }
 
-// selected are the names of the clusters that any of the placements selects. One that does not exist selects none.
+// selected returns the clusters that any of the placements selects. Missing placements are ignored.
 func (h *Hub) selected(strategies []addonv1alpha1.PlacementStrategy) (sets.Set[string], error) {
 	clusters := sets.New[string]()
 	for _, placement := range strategies {

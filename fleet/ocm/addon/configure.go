@@ -8,8 +8,8 @@ import (
 	addonv1alpha1 "open-cluster-management.io/api/addon/v1alpha1"
 )
 
-// defaultReferences are the default configurations of an addon, each with the hash that is known of it. To find the hash is
-// left to the addon's own manager, as OCM leaves it.
+// defaultReferences returns an addon's default configurations, preserving known hashes. As in OCM, the addon's own
+// manager computes the hashes.
 func defaultReferences(management *addonv1alpha1.ClusterManagementAddOn) []addonv1alpha1.DefaultConfigReference {
 	var references []addonv1alpha1.DefaultConfigReference
 	for _, supported := range management.Spec.SupportedConfigs {
@@ -31,8 +31,8 @@ func defaultReferences(management *addonv1alpha1.ClusterManagementAddOn) []addon
 	return references
 }
 
-// configReferences are the configurations that an addon is to have on its cluster: of each kind those that its spec names,
-// else the default one. What is known of a configuration that stays is kept.
+// configReferences returns an addon's desired configurations: for each kind, those in its spec, or else the default. It
+// preserves the status of unchanged entries.
 func configReferences(
 	addon *addonv1alpha1.ManagedClusterAddOn, defaults []addonv1alpha1.DefaultConfigReference,
 ) []addonv1alpha1.ConfigReference {
@@ -55,7 +55,7 @@ func configReferences(
 	return references
 }
 
-// configReference is what the addon's status knows of a configuration, or the first that is said of it.
+// configReference returns a configuration's existing status entry, or a new one.
 func configReference(
 	addon *addonv1alpha1.ManagedClusterAddOn, kind addonv1alpha1.ConfigGroupResource, name addonv1alpha1.ConfigReferent,
 ) addonv1alpha1.ConfigReference {

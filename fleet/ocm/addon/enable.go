@@ -20,9 +20,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Enable asks for the addon on the clusters, as `clusteradm addon enable` does, and does not wait for it either. The
-// namespace is where the addon is to run there; default DefaultNamespace. An addon that is already enabled loses its labels
-// and annotations.
+// Enable enables the addon on the clusters without waiting, like `clusteradm addon enable`. The install namespace
+// defaults to DefaultNamespace. An addon that is already enabled loses its labels and annotations.
 func Enable(ctx context.Context, hubConfig *rest.Config, addon string, clusters []string, namespace string) error {
 	clusterClient, err := clusterclient.NewForConfig(hubConfig)
 	if err != nil {
@@ -69,7 +68,7 @@ func enable(ctx context.Context, hubClient addonclient.Interface, name, cluster,
 	return err
 }
 
-// Disable takes the addon from the clusters, as `clusteradm addon disable` does, and does not wait until it is gone either.
+// Disable removes the addon from the clusters without waiting, like `clusteradm addon disable`.
 func Disable(ctx context.Context, hubConfig *rest.Config, addon string, clusters []string) error {
 	hubClient, err := addonclient.NewForConfig(hubConfig)
 	if err != nil {
@@ -84,10 +83,11 @@ func Disable(ctx context.Context, hubConfig *rest.Config, addon string, clusters
 	return nil
 }
 
-// AwaitAvailable returns when the addon is available on a cluster, or with what it said last when ctx ends.
+// AwaitAvailable waits until the addon is available on a cluster. If ctx is canceled, the error includes its last
+// message.
 func AwaitAvailable(ctx context.Context, hubConfig *rest.Config, addon, cluster string) error {
 	last := "it is not there"
-	err := follow(ctx, hubConfig, addon, cluster, nil, func(event watch.Event) (bool, error) {
+	err := watchUntil(ctx, hubConfig, addon, cluster, nil, func(event watch.Event) (bool, error) {
 		found, ok := event.Object.(*addonv1alpha1.ManagedClusterAddOn)
 		if !ok {
 			return false, nil
@@ -107,16 +107,16 @@ func AwaitAvailable(ctx context.Context, hubConfig *rest.Config, addon, cluster 
 // AwaitGone returns when the addon is gone from a cluster's namespace on the hub.
 func AwaitGone(ctx context.Context, hubConfig *rest.Config, addon, cluster string) error {
 	isGone := func(store cache.Store) (bool, error) { return len(store.List()) == 0, nil }
-	err := follow(ctx, hubConfig, addon, cluster, isGone, func(event watch.Event) (bool, error) { return event.Type == watch.Deleted, nil })
+	err := watchUntil(ctx, hubConfig, addon, cluster, isGone, func(event watch.Event) (bool, error) { return event.Type == watch.Deleted, nil })
 	if err != nil {
 		return fmt.Errorf("addon %s is still on cluster %s: %w", addon, cluster, err)
 	}
 	return nil
 }
 
-// follow waits for one ManagedClusterAddOn until before or each is true, the first of what is there and the second of what happens.
-func follow(
-	ctx context.Context, hubConfig *rest.Config, addon, cluster string, before watchtools.PreconditionFunc, each watchtools.ConditionFunc,
+// watchUntil watches a ManagedClusterAddOn until precondition holds for its initial state, or condition for an event.
+func watchUntil(
+	ctx context.Context, hubConfig *rest.Config, addon, cluster string, precondition watchtools.PreconditionFunc, condition watchtools.ConditionFunc,
 ) error {
 	hubClient, err := addonclient.NewForConfig(hubConfig)
 	if err != nil {
@@ -124,6 +124,6 @@ func follow(
 	}
 	list := cache.NewListWatchFromClient(hubClient.AddonV1alpha1().RESTClient(), "managedclusteraddons", cluster,
 		fields.OneTermEqualSelector("metadata.name", addon))
-	_, err = watchtools.UntilWithSync(ctx, list, &addonv1alpha1.ManagedClusterAddOn{}, before, each)
+	_, err = watchtools.UntilWithSync(ctx, list, &addonv1alpha1.ManagedClusterAddOn{}, precondition, condition)
 	return err
 }

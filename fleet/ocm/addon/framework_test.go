@@ -24,7 +24,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-// motto is an addon that puts a ConfigMap with a word of its configuration on each cluster.
+// motto is a test addon that deploys a ConfigMap with a value from its configuration.
 type motto struct {
 	configs utils.AddOnDeploymentConfigGetter
 }
@@ -50,9 +50,8 @@ func (m motto) Manifests(_ *clusterv1.ManagedCluster, addon *addonv1alpha1.Manag
 	}}, nil
 }
 
-// An addon of addon-framework goes its whole way: enabled, rolled out as configured by default, configured otherwise,
-// disabled.
-func TestAnAddonOfAddonFramework(t *testing.T) {
+// An addon-framework addon is enabled, rolled out with its default configuration, reconfigured and disabled.
+func TestAddonFrameworkLifecycle(t *testing.T) {
 	cluster := newCluster(t, "framework").Name
 	runHub(t)
 	workAgent, err := work.New(work.Options{HubConfig: plane.RESTConfig(), SpokeConfig: plane.RESTConfig(), ClusterName: cluster})
@@ -75,7 +74,7 @@ func TestAnAddonOfAddonFramework(t *testing.T) {
 	testkit.Must(t, Enable(t.Context(), plane.RESTConfig(), "motto", []string{cluster}, ""))
 	addon := awaitRollout(t, cluster, "festina")
 	if *installNamespace(addon) != DefaultNamespace || !metav1.IsControlledBy(addon, management) {
-		t.Errorf("it is not as OCM leaves it: %+v", addon)
+		t.Errorf("wrong install namespace or owner: %+v", addon)
 	}
 
 	testkit.Retry(t, time.Minute, func(ctx context.Context) error {
@@ -132,7 +131,7 @@ func awaitRollout(t *testing.T, cluster, config string) *addonv1alpha1.ManagedCl
 			return fmt.Errorf("the cluster has %v", deployed.Data)
 		}
 		return errors.Join(
-			has(addon, addonv1alpha1.ManagedClusterAddOnConditionConfigured, metav1.ConditionTrue, "ConfigurationsConfigured"),
-			has(addon, addonv1alpha1.ManagedClusterAddOnConditionProgressing, metav1.ConditionFalse, addonv1alpha1.ProgressingReasonCompleted))
+			hasCondition(addon, addonv1alpha1.ManagedClusterAddOnConditionConfigured, metav1.ConditionTrue, "ConfigurationsConfigured"),
+			hasCondition(addon, addonv1alpha1.ManagedClusterAddOnConditionProgressing, metav1.ConditionFalse, addonv1alpha1.ProgressingReasonCompleted))
 	})
 }

@@ -29,10 +29,10 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/internal/reconcile"
 )
 
-// backoffCap is the longest wait after an error: a hub or a cluster that is back is noticed soon.
+// backoffCap limits the retry delay, so that a recovered hub or cluster is noticed quickly.
 const backoffCap = 10 * time.Second
 
-// Hub looks after the addons of a hub and of all its clusters.
+// Hub reconciles the addons of all clusters on a hub.
 type Hub struct {
 	hubClient addonclient.Interface
 	factories []informerFactory
@@ -52,7 +52,7 @@ type informerFactory interface {
 	Shutdown()
 }
 
-// NewHub prepares the hub's half. It does not contact the hub.
+// NewHub returns the hub-side controllers. It does not contact the hub.
 func NewHub(config *rest.Config) (*Hub, error) {
 	hubClient, errAddon := addonclient.NewForConfig(config)
 	clusterClient, errCluster := clusterclient.NewForConfig(config)
@@ -80,7 +80,7 @@ func NewHub(config *rest.Config) (*Hub, error) {
 	}, nil
 }
 
-// Run sets and repairs until ctx ends. A Hub runs once.
+// Run reconciles until ctx is canceled. It must be called only once.
 func (h *Hub) Run(ctx context.Context) error {
 	addons := reconcile.NewPersistent("managedclusteraddons", backoffCap)
 	managements := reconcile.NewPersistent("clustermanagementaddons", backoffCap)
@@ -118,7 +118,7 @@ func (h *Hub) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// setStatus writes the addon's status if it is another one.
+// setStatus patches the addon's status if it has changed.
 func setStatus(
 	ctx context.Context, hubClient addonclient.Interface, addon *addonv1alpha1.ManagedClusterAddOn, status addonv1alpha1.ManagedClusterAddOnStatus,
 ) error {

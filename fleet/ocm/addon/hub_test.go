@@ -30,7 +30,7 @@ func manual() addonv1alpha1.InstallStrategy {
 	return addonv1alpha1.InstallStrategy{Type: addonv1alpha1.AddonInstallStrategyManual}
 }
 
-func TestAnAddonThatWasThereFirstIsOwned(t *testing.T) {
+func TestExistingAddonIsAdopted(t *testing.T) {
 	runHub(t)
 	cluster := newCluster(t, "early").Name
 	testkit.Must(t, hub.Create(t.Context(), &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: cluster, Name: "late"}}))
@@ -40,8 +40,8 @@ func TestAnAddonThatWasThereFirstIsOwned(t *testing.T) {
 			return fmt.Errorf("owners %v", addon.OwnerReferences)
 		}
 		return errors.Join(
-			has(addon, addonv1alpha1.ManagedClusterAddOnConditionConfigured, metav1.ConditionTrue, "ConfigurationsConfigured"),
-			has(addon, addonv1alpha1.ManagedClusterAddOnConditionProgressing, metav1.ConditionFalse, "WaitingForManifestApplied"))
+			hasCondition(addon, addonv1alpha1.ManagedClusterAddOnConditionConfigured, metav1.ConditionTrue, "ConfigurationsConfigured"),
+			hasCondition(addon, addonv1alpha1.ManagedClusterAddOnConditionProgressing, metav1.ConditionFalse, "WaitingForManifestApplied"))
 	})
 }
 
@@ -76,25 +76,25 @@ func TestPlacementsInstall(t *testing.T) {
 	}
 }
 
-func TestAddonsOfAnUnknownClusterAreUnknown(t *testing.T) {
+func TestUnreachableClusterAddonsAreUnknown(t *testing.T) {
 	runHub(t)
-	cluster := newCluster(t, "unheard")
-	newManagement(t, "unheard", manual())
-	testkit.Must(t, Enable(t.Context(), plane.RESTConfig(), "unheard", []string{cluster.Name}, ""))
+	cluster := newCluster(t, "unreachable")
+	newManagement(t, "unreachable", manual())
+	testkit.Must(t, Enable(t.Context(), plane.RESTConfig(), "unreachable", []string{cluster.Name}, ""))
 	cluster.Status.Conditions = []metav1.Condition{{
 		Type: clusterv1.ManagedClusterConditionAvailable, Status: metav1.ConditionUnknown,
 		Reason: "ManagedClusterLeaseUpdateStopped", LastTransitionTime: metav1.Now(),
 	}}
 	testkit.Must(t, hub.Status().Update(t.Context(), cluster))
-	awaitAddon(t, cluster.Name, "unheard", func(addon *addonv1alpha1.ManagedClusterAddOn) error {
-		return has(addon, addonv1alpha1.ManagedClusterAddOnConditionAvailable, metav1.ConditionUnknown, "ManagedClusterLeaseUpdateStopped")
+	awaitAddon(t, cluster.Name, "unreachable", func(addon *addonv1alpha1.ManagedClusterAddOn) error {
+		return hasCondition(addon, addonv1alpha1.ManagedClusterAddOnConditionAvailable, metav1.ConditionUnknown, "ManagedClusterLeaseUpdateStopped")
 	})
 }
 
-func TestEnableWritesWhatClusteradmWrites(t *testing.T) {
+func TestEnableAndDisable(t *testing.T) {
 	cluster := newCluster(t, "enabling").Name
 	config := plane.RESTConfig()
-	if err := Enable(t.Context(), config, "nobodys", []string{cluster}, ""); !apierrors.IsNotFound(err) {
+	if err := Enable(t.Context(), config, "missing", []string{cluster}, ""); !apierrors.IsNotFound(err) {
 		t.Errorf("an addon that the hub does not know: %v", err)
 	}
 	newManagement(t, "enabled", manual())
@@ -112,7 +112,7 @@ func TestEnableWritesWhatClusteradmWrites(t *testing.T) {
 		addon.Annotations = map[string]string{"addon.open-cluster-management.io/values": "{}"}
 		testkit.Must(t, hub.Update(t.Context(), addon))
 	}
-	for range 2 { // what is gone is disabled already
+	for range 2 { // Disable is idempotent
 		testkit.Must(t, Disable(t.Context(), config, "enabled", []string{cluster}))
 	}
 }

@@ -26,7 +26,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-// One control plane is the hub and every cluster of it at once.
+// One control plane serves as both the hub and all of its clusters.
 var (
 	plane *embedded.ControlPlane
 	hub   client.Client
@@ -44,26 +44,26 @@ func TestMain(m *testing.M) {
 	}, testplane.HubCRDs, testplane.SpokeCRDs))
 }
 
-// runHub runs the hub's half until the test ends.
+// runHub runs the hub-side controllers until the test ends.
 func runHub(t *testing.T) {
 	t.Helper()
-	half, err := NewHub(plane.RESTConfig())
+	controllers, err := NewHub(plane.RESTConfig())
 	testkit.Must(t, err)
-	run(t, half.Run)
+	run(t, controllers.Run)
 }
 
-func run(t *testing.T, half func(context.Context) error) {
+func run(t *testing.T, start func(context.Context) error) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
 	var group errgroup.Group
-	group.Go(func() error { return half(ctx) })
+	group.Go(func() error { return start(ctx) })
 	t.Cleanup(func() {
 		cancel()
 		testkit.Must(t, group.Wait())
 	})
 }
 
-// newCluster makes a cluster and its namespace, as registration leaves them.
+// newCluster creates a cluster and its namespace, as registration would.
 func newCluster(t *testing.T, name string) *clusterv1.ManagedCluster {
 	t.Helper()
 	cluster := &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: name}}
@@ -72,7 +72,7 @@ func newCluster(t *testing.T, name string) *clusterv1.ManagedCluster {
 	return cluster
 }
 
-// awaitAddon waits until the addon of the cluster is as it should.
+// awaitAddon waits until a cluster's addon passes the check.
 func awaitAddon(t *testing.T, cluster, name string, check func(*addonv1alpha1.ManagedClusterAddOn) error) *addonv1alpha1.ManagedClusterAddOn {
 	t.Helper()
 	addon := &addonv1alpha1.ManagedClusterAddOn{}
@@ -85,8 +85,8 @@ func awaitAddon(t *testing.T, cluster, name string, check func(*addonv1alpha1.Ma
 	return addon
 }
 
-// has tells whether the condition of the addon has this status and reason.
-func has(addon *addonv1alpha1.ManagedClusterAddOn, kind string, status metav1.ConditionStatus, reason string) error {
+// hasCondition returns an error unless the addon's condition has this status and reason.
+func hasCondition(addon *addonv1alpha1.ManagedClusterAddOn, kind string, status metav1.ConditionStatus, reason string) error {
 	condition := meta.FindStatusCondition(addon.Status.Conditions, kind)
 	if condition == nil || condition.Status != status || condition.Reason != reason {
 		return fmt.Errorf("condition %s is not %s for %s: %+v", kind, status, reason, addon.Status.Conditions)

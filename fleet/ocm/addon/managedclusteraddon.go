@@ -17,7 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/internal/mergepatch"
 )
 
-// addonsOf are the keys of the addons that a ClusterManagementAddOn manages, those that were there before it too.
+// addonsOf returns the keys of the addons that a ClusterManagementAddOn manages, including any that predate it.
 func (h *Hub) addonsOf(management metav1.Object) []string {
 	var keys []string
 	for _, addon := range h.addonsNamed(management.GetName()) {
@@ -27,7 +27,7 @@ func (h *Hub) addonsOf(management metav1.Object) []string {
 }
 
 func (h *Hub) addonsNamed(name string) []*addonv1alpha1.ManagedClusterAddOn {
-	addons, _ := h.addons.Lister().List(labels.Everything()) // a cache has no errors
+	addons, _ := h.addons.Lister().List(labels.Everything()) // listing a cache cannot fail
 	return slices.DeleteFunc(addons, func(addon *addonv1alpha1.ManagedClusterAddOn) bool { return addon.Name != name })
 }
 
@@ -36,7 +36,7 @@ func addonOfWork(work metav1.Object) []string {
 	return []string{cache.NewObjectName(work.GetNamespace(), work.GetLabels()[addonv1alpha1.AddonLabelKey]).String()}
 }
 
-// syncAddon is the reconcile of one ManagedClusterAddOn.
+// syncAddon reconciles one ManagedClusterAddOn.
 func (h *Hub) syncAddon(ctx context.Context, key string) (time.Duration, error) {
 	cluster, name, err := cache.SplitMetaNamespaceKey(key)
 	if err != nil {
@@ -51,7 +51,7 @@ func (h *Hub) syncAddon(ctx context.Context, key string) (time.Duration, error) 
 		return 0, client.IgnoreNotFound(err)
 	}
 	if !metav1.IsControlledBy(addon, management) {
-		return 0, h.own(ctx, addon, management)
+		return 0, h.setOwner(ctx, addon, management)
 	}
 	works, err := h.works.Lister().ManifestWorks(cluster).List(labels.SelectorFromSet(labels.Set{addonv1alpha1.AddonLabelKey: name}))
 	if err != nil {
@@ -65,12 +65,12 @@ func (h *Hub) syncAddon(ctx context.Context, key string) (time.Duration, error) 
 	return 0, setStatus(ctx, h.hubClient, addon, status)
 }
 
-// own makes the ClusterManagementAddOn the addon's controller: addons of addon-framework wait for it, and it is what takes
-// the addon away with its ClusterManagementAddOn.
-func (h *Hub) own(ctx context.Context, addon *addonv1alpha1.ManagedClusterAddOn, management *addonv1alpha1.ClusterManagementAddOn) error {
+// setOwner makes the ClusterManagementAddOn the addon's controller. addon-framework waits for this reference, and
+// garbage collection relies on it.
+func (h *Hub) setOwner(ctx context.Context, addon *addonv1alpha1.ManagedClusterAddOn, management *addonv1alpha1.ClusterManagementAddOn) error {
 	owner := ownerReference(management)
 	owners := slices.DeleteFunc(slices.Clone(addon.OwnerReferences), func(other metav1.OwnerReference) bool {
-		return other.Kind == owner.Kind && other.Name == owner.Name // a namesake that is gone
+		return other.Kind == owner.Kind && other.Name == owner.Name // a deleted owner with the same name
 	})
 	patch, err := mergepatch.Metadata(addon, "ownerReferences", append(owners, owner))
 	if err != nil {
@@ -85,8 +85,8 @@ func ownerReference(management *addonv1alpha1.ClusterManagementAddOn) metav1.Own
 	return *metav1.NewControllerRef(management, addonv1alpha1.GroupVersion.WithKind("ClusterManagementAddOn"))
 }
 
-// syncCluster says of all addons of a cluster that nobody hears from that nobody knows how they are. It follows the cluster
-// only: an addon whose agent reports again is believed, even before the hub has noticed that the cluster is back.
+// syncCluster marks all addons of an unreachable cluster as Unknown. It reacts only to cluster events, so a new report
+// from an addon stands even before the hub notices that the cluster is back.
 func (h *Hub) syncCluster(ctx context.Context, name string) (time.Duration, error) {
 	cluster, err := h.clusters.Lister().Get(name)
 	if err != nil {

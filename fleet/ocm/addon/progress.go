@@ -11,7 +11,7 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 )
 
-// setProgress says how far the addon's works are, and when they are all there which configurations they brought.
+// setProgress sets the Progressing condition, and the last applied configurations once all works are ready.
 func setProgress(status *addonv1alpha1.ManagedClusterAddOnStatus, addon *addonv1alpha1.ManagedClusterAddOn, works []*workv1.ManifestWork) {
 	condition := progress(status, addon, works)
 	if condition.Reason == addonv1alpha1.ProgressingReasonCompleted {
@@ -40,7 +40,7 @@ func progress(
 	for _, work := range works {
 		switch {
 		case work.Name == "addon-"+addon.Name+"-pre-delete":
-		case !carries(work, status.ConfigReferences):
+		case !matchesConfigs(work, status.ConfigReferences):
 			return progressing(metav1.ConditionTrue, addonv1alpha1.ProgressingReasonProgressing, "progressing... mca and work configs mismatch")
 		case !ready(work):
 			return progressing(metav1.ConditionTrue, addonv1alpha1.ProgressingReasonProgressing, "progressing... work is not ready")
@@ -53,8 +53,9 @@ func progressing(status metav1.ConditionStatus, reason, message string) metav1.C
 	return metav1.Condition{Type: addonv1alpha1.ManagedClusterAddOnConditionProgressing, Status: status, Reason: reason, Message: message}
 }
 
-// carries tells whether the work was rendered from exactly these configurations. The addon's manager notes their hashes on it.
-func carries(work *workv1.ManifestWork, references []addonv1alpha1.ConfigReference) bool {
+// matchesConfigs reports whether the work was rendered from exactly these configurations, according to the hashes that
+// the addon's manager annotates.
+func matchesConfigs(work *workv1.ManifestWork, references []addonv1alpha1.ConfigReference) bool {
 	annotation, ok := work.Annotations[workv1.ManifestConfigSpecHashAnnotationKey]
 	if !ok {
 		return len(references) == 0
@@ -77,7 +78,7 @@ func carries(work *workv1.ManifestWork, references []addonv1alpha1.ConfigReferen
 	return maps.Equal(rendered, desired)
 }
 
-// ready tells whether the newest state of the work is applied and there.
+// ready reports whether the work's current generation is applied and available.
 func ready(work *workv1.ManifestWork) bool {
 	for _, kind := range []string{workv1.WorkApplied, workv1.WorkAvailable} {
 		condition := meta.FindStatusCondition(work.Status.Conditions, kind)

@@ -11,14 +11,14 @@ import (
 
 func TestProgress(t *testing.T) {
 	const rendered = `{"addondeploymentconfigs.addon.open-cluster-management.io/default/festina":"h1"}`
-	work := func(name, hashes string, seen int64) *workv1.ManifestWork {
+	work := func(name, hashes string, observed int64) *workv1.ManifestWork {
 		work := &workv1.ManifestWork{ObjectMeta: metav1.ObjectMeta{Name: name, Generation: 2}}
 		if hashes != "" {
 			work.Annotations = map[string]string{workv1.ManifestConfigSpecHashAnnotationKey: hashes}
 		}
 		work.Status.Conditions = []metav1.Condition{
-			{Type: workv1.WorkApplied, Status: metav1.ConditionTrue, ObservedGeneration: seen},
-			{Type: workv1.WorkAvailable, Status: metav1.ConditionTrue, ObservedGeneration: seen},
+			{Type: workv1.WorkApplied, Status: metav1.ConditionTrue, ObservedGeneration: observed},
+			{Type: workv1.WorkAvailable, Status: metav1.ConditionTrue, ObservedGeneration: observed},
 		}
 		return work
 	}
@@ -28,16 +28,16 @@ func TestProgress(t *testing.T) {
 	config := []addonv1alpha1.AddOnConfig{{ConfigGroupResource: deploymentConfigs, ConfigReferent: referent}}
 
 	works := func(works ...*workv1.ManifestWork) []*workv1.ManifestWork { return works }
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		unsupported, unrendered bool
 		hash                    string
 		works                   []*workv1.ManifestWork
 		want                    metav1.Condition
 	}{
-		"a configuration that the addon does not know": {unsupported: true,
+		"unsupported configuration": {unsupported: true,
 			want: progressing("False", "ConfigurationUnsupported",
 				"Configuration with gvr addon.open-cluster-management.io/addondeploymentconfigs is not supported for this addon")},
-		"its manager has not begun": {unrendered: true,
+		"manifests not applied": {unrendered: true,
 			want: progressing("False", "WaitingForManifestApplied", "Waiting for ManagedClusterAddOn ManifestApplied condition")},
 		"no works": {hash: "h1",
 			want: progressing("True", "Progressing", "progressing... no addon works")},
@@ -45,26 +45,26 @@ func TestProgress(t *testing.T) {
 			want: progressing("True", "Progressing", "progressing... mca and work configs mismatch")},
 		"another hash": {hash: "h2", works: works(deployed),
 			want: progressing("True", "Progressing", "progressing... mca and work configs mismatch")},
-		"applied before it changed": {hash: "h1", works: works(work("addon-motto-deploy-0", rendered, 1)),
+		"stale generation": {hash: "h1", works: works(work("addon-motto-deploy-0", rendered, 1)),
 			want: progressing("True", "Progressing", "progressing... work is not ready")},
 		"one of two": {hash: "h1", works: works(deployed, work("addon-motto-deploy-1", rendered, 1)),
 			want: progressing("True", "Progressing", "progressing... work is not ready")},
-		"there, whatever the hook": {hash: "h1", works: works(hook, deployed),
+		"pre-delete hook is ignored": {hash: "h1", works: works(hook, deployed),
 			want: progressing("False", "Completed", "completed with no errors.")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			addon := &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Name: "motto"}}
 			addon.Spec.Configs = config
-			desired := &addonv1alpha1.ConfigSpecHash{ConfigReferent: referent, SpecHash: row.hash}
+			desired := &addonv1alpha1.ConfigSpecHash{ConfigReferent: referent, SpecHash: tc.hash}
 			status := &addonv1alpha1.ManagedClusterAddOnStatus{ConfigReferences: []addonv1alpha1.ConfigReference{{
 				ConfigGroupResource: deploymentConfigs, ConfigReferent: referent, DesiredConfig: desired}}}
-			if !row.unsupported {
+			if !tc.unsupported {
 				status.SupportedConfigs = []addonv1alpha1.ConfigGroupResource{deploymentConfigs}
 			}
-			if !row.unrendered {
+			if !tc.unrendered {
 				status.Conditions = []metav1.Condition{{Type: addonv1alpha1.ManagedClusterAddOnManifestApplied}}
 			}
-			if diff := cmp.Diff(row.want, progress(status, addon, row.works)); diff != "" {
+			if diff := cmp.Diff(tc.want, progress(status, addon, tc.works)); diff != "" {
 				t.Errorf("condition (-want +got):\n%s", diff)
 			}
 		})
