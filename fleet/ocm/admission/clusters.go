@@ -21,7 +21,7 @@ func defaultClusterSet(_ context.Context, request admission.Request) admission.R
 	if cluster.Labels[clusterv1beta2.ClusterSetLabel] != "" {
 		return admission.Allowed("")
 	}
-	// Only the label is touched, in the object as it came: it may have fields of a newer release.
+	// Edit the raw object, to preserve fields of newer releases.
 	var object map[string]any
 	if err := json.Unmarshal(request.Object.Raw, &object); err != nil {
 		return deny(fmt.Errorf("the ManagedCluster cannot be decoded: %w", err))

@@ -13,7 +13,7 @@ import (
 
 func TestDefaultClusterSet(t *testing.T) {
 	const newer = `"spec":{"aFieldOfANewerRelease":1}`
-	for name, row := range map[string]struct{ cluster, want string }{
+	for name, tc := range map[string]struct{ cluster, want string }{
 		"no labels":    {`{"metadata":{"name":"c"},` + newer + `}`, `{"metadata":{"name":"c","labels":{"cluster.open-cluster-management.io/clusterset":"default"}},` + newer + `}`},
 		"other labels": {`{"metadata":{"name":"c","labels":{"a":"b"}}}`, `{"metadata":{"name":"c","labels":{"a":"b","cluster.open-cluster-management.io/clusterset":"default"}}}`},
 		"empty set":    {`{"metadata":{"name":"c","labels":{"cluster.open-cluster-management.io/clusterset":""}}}`, `{"metadata":{"name":"c","labels":{"cluster.open-cluster-management.io/clusterset":"default"}}}`},
@@ -21,19 +21,19 @@ func TestDefaultClusterSet(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			response := defaultClusterSet(t.Context(), admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{
-				Object: runtime.RawExtension{Raw: []byte(row.cluster)},
+				Object: runtime.RawExtension{Raw: []byte(tc.cluster)},
 			}})
 			if !response.Allowed {
 				t.Fatalf("denied: %+v", response.Result)
 			}
-			if diff := cmp.Diff(decoded(t, []byte(row.want)), decoded(t, patched(t, row.cluster, response))); diff != "" {
+			if diff := cmp.Diff(decoded(t, []byte(tc.want)), decoded(t, patched(t, tc.cluster, response))); diff != "" {
 				t.Errorf("cluster (-want +got):\n%s", diff)
 			}
 		})
 	}
 }
 
-// patched is the object as the API server makes it of the answer.
+// patched applies the response's patch to the object, as the API server would.
 func patched(t *testing.T, object string, response admission.Response) []byte {
 	t.Helper()
 	operations, err := json.Marshal(response.Patches)

@@ -19,9 +19,8 @@ const (
 	fieldManager = "wheelwright-fleet"
 )
 
-// Install makes the hub ask the server at the URL before it takes works and clusters, and refuse
-// them when it does not answer. The CA bundle, in PEM, is what the server's certificate is
-// verified by.
+// Install registers the server at url as a fail-closed admission webhook for works and clusters. caBundle is the PEM
+// bundle that verifies the server's certificate.
 func Install(ctx context.Context, hubConfig *rest.Config, url string, caBundle []byte) error {
 	hubClient, err := client.New(hubConfig, client.Options{})
 	if err != nil {

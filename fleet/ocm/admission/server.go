@@ -1,6 +1,3 @@
-// Package admission stands in for the admission webhooks of Open Cluster Management's hub: the
-// one that validates ManifestWorks, above all their size, and of the one for ManagedClusters the
-// part that gives each a cluster set.
 package admission
 
 import (
@@ -28,7 +25,7 @@ type Server struct {
 	server   *http.Server
 }
 
-// Listen opens a port on loopback; nothing is answered before Serve. The hub is asked what a user may do.
+// Listen opens a port on loopback. Requests are not handled until Serve. hubConfig is used for access reviews.
 func Listen(ctx context.Context, hubConfig *rest.Config, certificate tls.Certificate) (*Server, error) {
 	kube, err := kubernetes.NewForConfig(hubConfig)
 	if err != nil {
@@ -51,23 +48,23 @@ func Listen(ctx context.Context, hubConfig *rest.Config, certificate tls.Certifi
 	}, nil
 }
 
-// URL is where the server can be reached, without a path: what Install takes.
+// URL returns the server's base URL, for Install.
 func (s *Server) URL() string { return "https://" + s.listener.Addr().String() }
 
-// Serve answers until ctx ends, and finishes the answers that are under way then.
+// Serve handles requests until ctx is canceled, and then shuts down gracefully.
 func (s *Server) Serve(ctx context.Context) error {
-	ended := make(chan struct{})
+	done := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
-		defer close(ended)
+		defer close(done)
 		grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 		defer cancel()
 		if err := s.server.Shutdown(grace); err != nil {
-			_ = s.server.Close() // whoever has not got an answer by now asks again
+			_ = s.server.Close() // remaining clients will retry
 		}
 	})
 	err := s.server.Serve(s.listener)
 	if !stop() {
-		<-ended
+		<-done
 	}
 	if errors.Is(err, http.ErrServerClosed) {
 		return nil

@@ -12,7 +12,7 @@ import (
 // limit is how many bytes the manifests of one work may have together, in their protobuf encoding.
 const limit = 500 * 1024
 
-// validateManifests says what is wrong with the manifests of a work.
+// validateManifests checks the number, size and identity of a work's manifests.
 func validateManifests(manifests []workv1.Manifest) error {
 	if len(manifests) == 0 {
 		return errors.New("manifests should not be empty")
@@ -27,7 +27,7 @@ func validateManifests(manifests []workv1.Manifest) error {
 	return validateEach(manifests)
 }
 
-// identity is what no two manifests of a work may share.
+// identity must be unique among the manifests of a work.
 type identity struct{ apiVersion, kind, namespace, name string }
 
 func validateEach(manifests []workv1.Manifest) error {

@@ -45,7 +45,7 @@ func (v *workValidator) Handle(ctx context.Context, request admission.Request) a
 	return admission.Allowed("")
 }
 
-// validateExecutor makes sure that whoever names an executor may act through it.
+// validateExecutor checks that the user may act as the work's executor.
 func (v *workValidator) validateExecutor(ctx context.Context, work *workv1.ManifestWork, user authenticationv1.UserInfo) error {
 	if work.Spec.Executor == nil {
 		return nil
@@ -81,7 +81,7 @@ func (v *workValidator) validateExecutor(ctx context.Context, work *workv1.Manif
 	return nil
 }
 
-// deny answers that the request is at fault, as OCM does.
+// deny returns a BadRequest response, as OCM does.
 func deny(err error) admission.Response {
 	return admission.Response{AdmissionResponse: admissionv1.AdmissionResponse{
 		Allowed: false,
