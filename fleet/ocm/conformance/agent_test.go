@@ -16,14 +16,13 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/work"
 )
 
-// agentBinary is OCM's work agent, when the rows are to run against it.
+// agentBinary returns the path of OCM's work agent, or "" to test the stand-in.
 func agentBinary() string { return os.Getenv("WORK_AGENT") }
 
-// canResync tells whether the agent under test can be told to apply again sooner than it does
-// by default, which OCM's cannot.
+// canResync reports whether the agent's resync interval is configurable. OCM's is not.
 func canResync() bool { return agentBinary() == "" }
 
-// agentOptions are what a row may ask of the agent under test.
+// agentOptions configures the agent under test.
 type agentOptions struct {
 	hubKubeconfig   string
 	spokeKubeconfig string
@@ -32,13 +31,13 @@ type agentOptions struct {
 	statusInterval  time.Duration
 	evictionGrace   time.Duration
 	maxWatches      int           // 0: the default
-	resync          time.Duration // 0: the default; only where canResync
-	pollOnly        bool          // only of the stand-in
+	resync          time.Duration // 0: the default; requires canResync
+	pollOnly        bool          // stand-in only
 }
 
 // agent is a running work agent.
 type agent interface {
-	// stop ends the agent at once, as a crash does, and waits for its end.
+	// stop kills the agent and waits for it to exit.
 	stop() error
 }
 
@@ -52,7 +51,7 @@ func startAgent(options agentOptions) (agent, error) {
 // standIn is this project's agent, in this process.
 type standIn struct {
 	cancel context.CancelFunc
-	ended  chan error
+	done   chan error
 }
 
 func startStandIn(options agentOptions) (agent, error) {
@@ -87,14 +86,14 @@ func startStandIn(options agentOptions) (agent, error) {
 
 func run(standin *work.Agent) *standIn {
 	ctx, cancel := context.WithCancel(context.Background())
-	running := &standIn{cancel: cancel, ended: make(chan error, 1)}
-	go func() { running.ended <- standin.Run(ctx) }()
+	running := &standIn{cancel: cancel, done: make(chan error, 1)}
+	go func() { running.done <- standin.Run(ctx) }()
 	return running
 }
 
 func (s *standIn) stop() error {
 	s.cancel()
-	return <-s.ended
+	return <-s.done
 }
 
 // binary is OCM's agent, as a process.
@@ -136,7 +135,7 @@ func (b *binary) stop() error {
 	if err := b.command.Process.Kill(); err != nil {
 		return err
 	}
-	_ = b.command.Wait() // says that it was killed
+	_ = b.command.Wait() // always reports the kill
 	return nil
 }
 
@@ -149,7 +148,7 @@ func freePort() (int, error) {
 	return listener.Addr().(*net.TCPAddr).Port, nil
 }
 
-// mustStop ends the agent with the test.
+// mustStop stops the agent, and fails the test if it returns an error.
 func mustStop(t *testing.T, running agent) {
 	t.Helper()
 	if err := running.stop(); err != nil {

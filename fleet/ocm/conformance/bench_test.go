@@ -46,7 +46,7 @@ func (b *bench) gadget(name string, size int) object {
 	return newObject(testGroup+"/v1", "Gadget", b.cluster, name, map[string]any{"spec": map[string]any{"size": size}})
 }
 
-// manifestWork is a work of one gadget, in the way of Wheelwright's.
+// manifestWork returns a work with one gadget, configured like Wheelwright's works.
 func (b *bench) manifestWork(name string, size int) object {
 	gadget := b.gadget(name, size)
 	c := healthOf(gadget).watched()
@@ -55,7 +55,7 @@ func (b *bench) manifestWork(name string, size int) object {
 	return newObject("work.open-cluster-management.io/v1", "ManifestWork", b.cluster, name, map[string]any{"spec": w.spec()})
 }
 
-// await reads the watch until the check holds of as many different works.
+// await reads the watch until count distinct works have passed the checks.
 func (b *bench) await(count int, checks ...workCheck) {
 	b.Helper()
 	done := map[string]bool{}
@@ -71,7 +71,7 @@ func (b *bench) await(count int, checks ...workCheck) {
 	b.Fatal("the watch has ended")
 }
 
-// BenchmarkApply is the time from a change of a work's spec to its Applied at that generation.
+// BenchmarkApply measures the time from a change of a work's spec to its Applied at that generation.
 func BenchmarkApply(b *testing.B) {
 	bench := newBench(b)
 	work := bench.manifestWork("work", 0)
@@ -83,7 +83,7 @@ func BenchmarkApply(b *testing.B) {
 	}
 }
 
-// BenchmarkFeedback is the time from a change of an object's status to its value on the hub.
+// BenchmarkFeedback measures the time from a change of an object's status to its value on the hub.
 func BenchmarkFeedback(b *testing.B) {
 	bench := newBench(b)
 	testkit.Must(bench, hub.Create(b.Context(), bench.manifestWork("work", 0)))
@@ -96,7 +96,7 @@ func BenchmarkFeedback(b *testing.B) {
 	}
 }
 
-// BenchmarkFleetOfWorks is the time that 400 new works take to be applied and available, all of
+// BenchmarkFleetOfWorks measures the time that 400 new works take to be applied and available, all of
 // one agent at its default limits.
 func BenchmarkFleetOfWorks(b *testing.B) {
 	const count = 400

@@ -27,7 +27,7 @@ func scheme() *runtime.Scheme {
 // object is a manifest, or an object of the spoke.
 type object = *unstructured.Unstructured
 
-// manifestWork describes a ManifestWork to be made.
+// manifestWork describes a ManifestWork to create.
 type manifestWork struct {
 	name         string
 	labels       map[string]string
@@ -46,7 +46,7 @@ type config struct {
 	FeedbackScrapeType string                    `json:"feedbackScrapeType,omitempty"`
 }
 
-// spec is the work's spec, as JSON knows it.
+// spec returns the work's spec in unstructured form.
 func (w manifestWork) spec() map[string]any {
 	manifests := []any{}
 	for _, manifest := range w.manifests {
@@ -75,27 +75,27 @@ func newObject(apiVersion, kind, namespace, name string, fields map[string]any) 
 	return u
 }
 
-func (r *row) configMap(name, value string) object {
-	return newObject("v1", "ConfigMap", r.namespace, name, map[string]any{"data": map[string]any{"key": value}})
+func (f *fixture) configMap(name, value string) object {
+	return newObject("v1", "ConfigMap", f.namespace, name, map[string]any{"data": map[string]any{"key": value}})
 }
 
-func (r *row) gadget(name string, spec map[string]any) object {
-	return newObject(testGroup+"/v1", "Gadget", r.namespace, name, map[string]any{"spec": spec})
+func (f *fixture) gadget(name string, spec map[string]any) object {
+	return newObject(testGroup+"/v1", "Gadget", f.namespace, name, map[string]any{"spec": spec})
 }
 
-// vault is of a kind that the agent may not even read.
-func (r *row) vault(name string) object {
-	return newObject("forbidden.wheelwright.dev/v1", "Vault", r.namespace, name, nil)
+// vault returns an object of a kind that the agent may not read.
+func (f *fixture) vault(name string) object {
+	return newObject("forbidden.wheelwright.dev/v1", "Vault", f.namespace, name, nil)
 }
 
-// gizmo is cluster-scoped, so its name carries the row's.
-func (r *row) gizmo() object {
-	return newObject(testGroup+"/v1", "Gizmo", "", r.namespace, map[string]any{"spec": map[string]any{}})
+// gizmo returns a cluster-scoped object, named after the test's namespace.
+func (f *fixture) gizmo() object {
+	return newObject(testGroup+"/v1", "Gizmo", "", f.namespace, map[string]any{"spec": map[string]any{}})
 }
 
-func (r *row) deployment(name string) object {
+func (f *fixture) deployment(name string) object {
 	labels := map[string]any{"app": name}
-	return newObject("apps/v1", "Deployment", r.namespace, name, map[string]any{"spec": map[string]any{
+	return newObject("apps/v1", "Deployment", f.namespace, name, map[string]any{"spec": map[string]any{
 		"replicas": int64(1),
 		"selector": map[string]any{"matchLabels": labels},
 		"template": map[string]any{
@@ -105,8 +105,8 @@ func (r *row) deployment(name string) object {
 	}})
 }
 
-func (r *row) serviceAccount(name string) object {
-	return newObject("v1", "ServiceAccount", r.namespace, name, nil)
+func (f *fixture) serviceAccount(name string) object {
+	return newObject("v1", "ServiceAccount", f.namespace, name, nil)
 }
 
 // resources maps the kinds that configs are for to their plural names.
@@ -128,7 +128,7 @@ func identifierOf(o object) workv1.ResourceIdentifier {
 	}
 }
 
-// feedback asks for values of the object by name and path.
+// feedback returns a config with JSONPath feedback rules, given by name.
 func feedback(o object, paths map[string]string) config {
 	var rule workv1.FeedbackRule
 	rule.Type = workv1.JSONPathsType
@@ -138,7 +138,7 @@ func feedback(o object, paths map[string]string) config {
 	return config{ResourceIdentifier: identifierOf(o), FeedbackRules: []workv1.FeedbackRule{rule}, FeedbackScrapeType: "Poll"}
 }
 
-// healthOf is the one boolean that Wheelwright asks for.
+// healthOf returns a config for the single boolean that Wheelwright reads.
 func healthOf(o object) config {
 	return feedback(o, map[string]string{"isHealthy": ".status.isHealthy"})
 }
@@ -153,7 +153,7 @@ func (c config) with(strategy workv1.UpdateStrategyType) config {
 	return c
 }
 
-// serverSide applies the object server-side as that field manager.
+// serverSide returns a config for server-side apply with the given field manager.
 func serverSide(o object, manager string, force bool) config {
 	return config{ResourceIdentifier: identifierOf(o), UpdateStrategy: &workv1.UpdateStrategy{
 		Type:            workv1.UpdateStrategyTypeServerSideApply,

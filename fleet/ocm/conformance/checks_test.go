@@ -20,12 +20,12 @@ type (
 	objectCheck = func(object) error
 )
 
-// condition is what a condition is to be; empty fields may be anything.
+// condition is an expected condition. Empty fields match anything.
 type condition struct {
 	kind       string
 	status     metav1.ConditionStatus
 	reason     string
-	message    string // a part of it
+	message    string // substring
 	generation int64
 }
 
@@ -43,12 +43,12 @@ func (c condition) in(conditions []metav1.Condition) error {
 	return nil
 }
 
-// has wants the work to have the condition.
+// has checks that the work has the condition.
 func has(c condition) workCheck {
 	return func(work *workv1.ManifestWork) error { return c.in(work.Status.Conditions) }
 }
 
-// lacks wants the work not to have a condition of that type.
+// lacks checks that the work has no condition of the given type.
 func lacks(kind string) workCheck {
 	return func(work *workv1.ManifestWork) error {
 		if meta.FindStatusCondition(work.Status.Conditions, kind) != nil {
@@ -58,7 +58,7 @@ func lacks(kind string) workCheck {
 	}
 }
 
-// applied wants the outcome of the work's present generation.
+// applied checks the Applied condition at the work's current generation.
 func applied(status metav1.ConditionStatus) workCheck {
 	return func(work *workv1.ManifestWork) error {
 		return condition{kind: workv1.WorkApplied, status: status, generation: work.Generation}.in(work.Status.Conditions)
@@ -69,7 +69,7 @@ func available(status metav1.ConditionStatus) workCheck {
 	return has(condition{kind: workv1.WorkAvailable, status: status})
 }
 
-// manifestHas wants the manifest at that place of the work to have the condition.
+// manifestHas checks a condition of the manifest at the given ordinal.
 func manifestHas(ordinal int, c condition) workCheck {
 	return func(work *workv1.ManifestWork) error {
 		manifest, err := manifestAt(work, ordinal)
@@ -88,7 +88,7 @@ func manifestAt(work *workv1.ManifestWork, ordinal int) (*workv1.ManifestConditi
 	return &manifests[ordinal], nil
 }
 
-// manifestApplied wants the outcome of one manifest at the work's present generation.
+// manifestApplied checks a manifest's Applied condition at the work's current generation.
 func manifestApplied(ordinal int, status metav1.ConditionStatus) workCheck {
 	return func(work *workv1.ManifestWork) error {
 		return manifestHas(ordinal, condition{
@@ -105,7 +105,7 @@ func feedbackSynced(ordinal int, status metav1.ConditionStatus, reason string) w
 	return manifestHas(ordinal, condition{kind: "StatusFeedbackSynced", status: status, reason: reason})
 }
 
-// values wants exactly those feedback values of the manifest, in any order.
+// values checks a manifest's exact feedback values, in any order.
 func values(ordinal int, want map[string]any) workCheck {
 	return func(work *workv1.ManifestWork) error {
 		manifest, err := manifestAt(work, ordinal)
@@ -123,7 +123,7 @@ func values(ordinal int, want map[string]any) workCheck {
 	}
 }
 
-// valueOf is the value in its Go type; a value whose type and field disagree is only described.
+// valueOf converts a feedback value to its Go type, or describes it if its type and field disagree.
 func valueOf(value workv1.FieldValue) any {
 	switch {
 	case value.Type == workv1.Boolean && value.Boolean != nil:
@@ -136,7 +136,7 @@ func valueOf(value workv1.FieldValue) any {
 	return fmt.Sprintf("%+v", value)
 }
 
-// recorded wants the record to have exactly the objects of those names.
+// recorded checks that the record lists exactly the named objects.
 func recorded(names ...string) recordCheck {
 	return func(record *workv1.AppliedManifestWork) error {
 		var got []string
@@ -152,7 +152,7 @@ func recorded(names ...string) recordCheck {
 	}
 }
 
-// evicting wants the record's eviction to have started, or not to.
+// evicting checks whether the record's eviction has started.
 func evicting(want bool) recordCheck {
 	return func(record *workv1.AppliedManifestWork) error {
 		if got := record.Status.EvictionStartTime != nil; got != want {
@@ -162,7 +162,7 @@ func evicting(want bool) recordCheck {
 	}
 }
 
-// ownedBy wants the object to have exactly those owners.
+// ownedBy checks that the object has exactly these owners.
 func ownedBy(records ...*workv1.AppliedManifestWork) objectCheck {
 	return func(live object) error {
 		want := []types.UID{}
@@ -182,7 +182,7 @@ func ownedBy(records ...*workv1.AppliedManifestWork) objectCheck {
 	}
 }
 
-// field wants the object's field at the path to be the value.
+// field checks the value at a path of the object.
 func field(want any, path ...string) objectCheck {
 	return func(live object) error {
 		got, _, err := unstructured.NestedFieldNoCopy(live.Object, path...)
@@ -196,7 +196,7 @@ func field(want any, path ...string) objectCheck {
 	}
 }
 
-// managedBy wants the object to have exactly those field managers, each with its operation.
+// managedBy checks the object's exact field managers and their operations.
 func managedBy(managers ...string) objectCheck {
 	return func(live object) error {
 		var got []string
@@ -208,11 +208,11 @@ func managedBy(managers ...string) objectCheck {
 	}
 }
 
-// same wants the object to be that very one, not another of its name.
-func same(as object) objectCheck {
+// sameUID checks that the object was not recreated.
+func sameUID(want object) objectCheck {
 	return func(live object) error {
-		if live.GetUID() != as.GetUID() {
-			return fmt.Errorf("it is another object: UID %s, want %s", live.GetUID(), as.GetUID())
+		if live.GetUID() != want.GetUID() {
+			return fmt.Errorf("it is another object: UID %s, want %s", live.GetUID(), want.GetUID())
 		}
 		return nil
 	}

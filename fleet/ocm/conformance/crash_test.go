@@ -11,72 +11,72 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/work"
 )
 
-// TestCrash ends agents in the middle of things.
+// TestCrash kills agents mid-operation.
 func TestCrash(t *testing.T) {
 	t.Run("between apply and report", crashBeforeReport)
 	t.Run("while objects are held", crashWhileDeleting)
 }
 
 func crashBeforeReport(t *testing.T) {
-	r := alone(t, agentOptions{})
-	cm := r.configMap("cm", "")
-	r.forbidReports()
-	r.startAgent()
-	w := manifestWork{name: r.namespace, manifests: []object{cm}}
-	r.create(w)
-	before := r.awaitLive(cm)
-	r.stopAgent()
-	r.must(lacks(workv1.WorkApplied)(r.mustWork(r.namespace)))
+	f := isolated(t, agentOptions{})
+	cm := f.configMap("cm", "")
+	f.forbidReports()
+	f.startAgent()
+	w := manifestWork{name: f.namespace, manifests: []object{cm}}
+	f.create(w)
+	before := f.awaitLive(cm)
+	f.stopAgent()
+	f.must(lacks(workv1.WorkApplied)(f.mustWork(f.namespace)))
 
-	r.allowOnHub()
-	r.startAgent()
-	r.awaitWork(r.namespace, applied(metav1.ConditionTrue), available(metav1.ConditionTrue))
-	r.awaitRecord(r.namespace, recorded("cm"))
-	r.awaitLive(cm, same(before), ownedBy(r.mustRecord(r.namespace)))
+	f.allowOnHub()
+	f.startAgent()
+	f.awaitWork(f.namespace, applied(metav1.ConditionTrue), available(metav1.ConditionTrue))
+	f.awaitRecord(f.namespace, recorded("cm"))
+	f.awaitLive(cm, sameUID(before), ownedBy(f.mustRecord(f.namespace)))
 }
 
 func crashWhileDeleting(t *testing.T) {
-	r := alone(t, agentOptions{})
-	cm := r.configMap("cm", "")
-	r.startAgent()
-	r.create(manifestWork{name: r.namespace, manifests: []object{cm}})
-	r.awaitWork(r.namespace, applied(metav1.ConditionTrue))
-	r.awaitRecord(r.namespace, recorded("cm"))
-	r.edit(cm, map[string]any{"metadata": map[string]any{"finalizers": []any{"conformance.wheelwright.dev/hold"}}})
-	r.delete(r.namespace)
-	r.awaitWork(r.namespace, has(condition{kind: "Deleting", status: metav1.ConditionTrue}))
-	r.stopAgent()
+	f := isolated(t, agentOptions{})
+	cm := f.configMap("cm", "")
+	f.startAgent()
+	f.create(manifestWork{name: f.namespace, manifests: []object{cm}})
+	f.awaitWork(f.namespace, applied(metav1.ConditionTrue))
+	f.awaitRecord(f.namespace, recorded("cm"))
+	f.edit(cm, map[string]any{"metadata": map[string]any{"finalizers": []any{"conformance.wheelwright.dev/hold"}}})
+	f.delete(f.namespace)
+	f.awaitWork(f.namespace, has(condition{kind: "Deleting", status: metav1.ConditionTrue}))
+	f.stopAgent()
 
-	r.edit(cm, map[string]any{"metadata": map[string]any{"finalizers": nil}})
-	r.startAgent()
-	r.awaitGone(r.namespace)
-	r.awaitLiveGone(cm)
-	r.awaitRecordGone(r.namespace)
+	f.edit(cm, map[string]any{"metadata": map[string]any{"finalizers": nil}})
+	f.startAgent()
+	f.awaitGone(f.namespace)
+	f.awaitLiveGone(cm)
+	f.awaitRecordGone(f.namespace)
 }
 
-// TestNothingLeftRunning shows that the stand-in's Run, when it returns, has ended all that it
-// started. It is not parallel: it must not see what other rows start.
+// TestNothingLeftRunning checks that the stand-in's Run leaks no goroutines. It is not parallel, because it would see
+// the goroutines of other tests.
 func TestNothingLeftRunning(t *testing.T) {
 	if agentBinary() != "" {
-		t.Skip("it is about the stand-in")
+		t.Skip("stand-in only")
 	}
 	hubConfig, err := clientcmd.BuildConfigFromFlags("", hub.Kubeconfig())
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := newRow(t)
-	r.hub, r.cluster, r.hubURL = hub, "nothingleftrunning", hubConfig.Host
-	r.must(hub.Create(t.Context(), namespaceOf(r.cluster)))
+	f := newFixture(t)
+	f.hub, f.cluster, f.hubURL = hub, "nothingleftrunning", hubConfig.Host
+	f.must(hub.Create(t.Context(), namespaceOf(f.cluster)))
 	before := goleak.IgnoreCurrent()
 
-	agent, err := work.New(work.Options{HubConfig: hubConfig, SpokeConfig: spoke.RESTConfig(), ClusterName: r.cluster})
-	r.must(err)
+	agent, err := work.New(work.Options{HubConfig: hubConfig, SpokeConfig: spoke.RESTConfig(), ClusterName: f.cluster})
+	f.must(err)
 	running := run(agent)
-	gadget := r.gadget("gadget", nil)
-	r.create(manifestWork{name: r.namespace, manifests: []object{gadget}, configs: []config{healthOf(gadget).watched()}})
-	r.awaitLive(gadget)
-	r.report(gadget, map[string]any{"isHealthy": true})
-	r.awaitWork(r.namespace, values(0, map[string]any{"isHealthy": true}))
-	r.must(running.stop())
+	gadget := f.gadget("gadget", nil)
+	f.create(manifestWork{name: f.namespace, manifests: []object{gadget}, configs: []config{healthOf(gadget).watched()}})
+	f.awaitLive(gadget)
+	f.report(gadget, map[string]any{"isHealthy": true})
+	f.awaitWork(f.namespace, values(0, map[string]any{"isHealthy": true}))
+	f.must(running.stop())
 	goleak.VerifyNone(t, before)
 }

@@ -12,35 +12,35 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/rbac"
 )
 
-// TestDeletion holds the rows of works that go, and of who keeps what they leave.
+// TestDeletion covers deleting works, and the ownership of the objects that remain.
 func TestDeletion(t *testing.T) {
-	t.Run("D1", deletedWork)
-	t.Run("D2", objectsWithFinalizers)
-	t.Run("D4", sharedObjectOfDeletedWork)
-	t.Run("D5", sharedObjectDropped)
-	t.Run("D6", orphanAll)
-	t.Run("D7", orphanSome)
-	t.Run("D9", orphaningRevoked)
-	t.Run("D10", orphanCoOwned)
-	t.Run("D11", recreatedByAnother)
-	t.Run("D12", otherVersionOfSameResource)
-	t.Run("D20", deletedBeforeTheAgentSawIt)
-	t.Run("after the right to read was lost", unreadableObject)
+	t.Run("deleted work", deletedWork)
+	t.Run("objects with finalizers", objectsWithFinalizers)
+	t.Run("shared object survives", sharedObjectSurvives)
+	t.Run("shared object dropped", sharedObjectDropped)
+	t.Run("orphan all", orphanAll)
+	t.Run("orphan some", orphanSome)
+	t.Run("orphaning revoked", orphaningRevoked)
+	t.Run("orphan co owned", orphanCoOwned)
+	t.Run("recreated externally", recreatedExternally)
+	t.Run("version change", versionChange)
+	t.Run("deleted before apply", deletedBeforeApply)
+	t.Run("unreadable object", unreadableObject)
 }
 
 func deletedWork(t *testing.T) {
-	r := unpolled(t)
-	one, two := r.configMap("one", ""), r.gadget("two", nil)
-	r.create(manifestWork{name: "d1", manifests: []object{one, two}})
-	r.awaitWork("d1", applied(metav1.ConditionTrue))
-	r.awaitRecord("d1", recorded("one", "two"))
+	f := unpolled(t)
+	first, second := f.configMap("one", ""), f.gadget("two", nil)
+	f.create(manifestWork{name: f.namespace, manifests: []object{first, second}})
+	f.awaitWork(f.namespace, applied(metav1.ConditionTrue))
+	f.awaitRecord(f.namespace, recorded("one", "two"))
 
-	seen := r.workHistory("d1")
-	r.delete("d1")
-	r.awaitGone("d1")
-	r.mustNotLive(one)
-	r.mustNotLive(two)
-	r.awaitRecordGone("d1")
+	seen := f.workHistory(f.namespace)
+	f.delete(f.namespace)
+	f.awaitGone(f.namespace)
+	f.mustNotLive(first)
+	f.mustNotLive(second)
+	f.awaitRecordGone(f.namespace)
 	for _, version := range seen.all() {
 		if version.DeletionTimestamp != nil && len(version.Finalizers) > 0 && !slices.Contains(version.Finalizers, workv1.ManifestWorkFinalizer) {
 			t.Errorf("version %s: finalizers %v", version.ResourceVersion, version.Finalizers)
@@ -49,88 +49,88 @@ func deletedWork(t *testing.T) {
 }
 
 func objectsWithFinalizers(t *testing.T) {
-	r := unpolled(t)
-	one, two := r.configMap("one", ""), r.configMap("two", "")
-	r.create(manifestWork{name: "d2", manifests: []object{one, two}})
-	r.awaitWork("d2", applied(metav1.ConditionTrue))
-	r.awaitRecord("d2", recorded("one", "two"))
+	f := unpolled(t)
+	first, second := f.configMap("one", ""), f.configMap("two", "")
+	f.create(manifestWork{name: f.namespace, manifests: []object{first, second}})
+	f.awaitWork(f.namespace, applied(metav1.ConditionTrue))
+	f.awaitRecord(f.namespace, recorded("one", "two"))
 	hold := map[string]any{"metadata": map[string]any{"finalizers": []any{"conformance.wheelwright.dev/hold"}}}
 	release := map[string]any{"metadata": map[string]any{"finalizers": nil}}
-	r.edit(one, hold)
-	r.edit(two, hold)
+	f.edit(first, hold)
+	f.edit(second, hold)
 
-	r.delete("d2")
-	r.awaitWork("d2", has(condition{kind: "Deleting", status: metav1.ConditionTrue, reason: "WorkDeleting"}))
+	f.delete(f.namespace)
+	f.awaitWork(f.namespace, has(condition{kind: "Deleting", status: metav1.ConditionTrue, reason: "WorkDeleting"}))
 	deleting := func(live object) error {
 		if live.GetDeletionTimestamp() == nil {
 			return errNotDeleting
 		}
 		return nil
 	}
-	r.awaitLive(one, deleting)
-	r.awaitLive(two, deleting)
+	f.awaitLive(first, deleting)
+	f.awaitLive(second, deleting)
 
-	r.edit(one, release)
-	r.awaitRecord("d2", recorded("two"))
-	r.fence()
-	if r.mustWork("d2").DeletionTimestamp == nil || r.mustRecord("d2").DeletionTimestamp == nil {
-		t.Errorf("work and record must both be on their way out\n%s", r.dump())
+	f.edit(first, release)
+	f.awaitRecord(f.namespace, recorded("two"))
+	f.fence()
+	if f.mustWork(f.namespace).DeletionTimestamp == nil || f.mustRecord(f.namespace).DeletionTimestamp == nil {
+		t.Errorf("work and record must both be terminating\n%s", f.dump())
 	}
 
-	r.edit(two, release)
-	r.awaitGone("d2")
-	r.awaitRecordGone("d2")
+	f.edit(second, release)
+	f.awaitGone(f.namespace)
+	f.awaitRecordGone(f.namespace)
 }
 
-// shared makes two works of one object.
-func (r *row) shared(name string, o object) (one, two manifestWork) {
-	r.Helper()
-	one, two = manifestWork{name: name + "-one", manifests: []object{o}}, manifestWork{name: name + "-two", manifests: []object{o}}
-	for _, w := range []manifestWork{one, two} {
-		r.create(w)
-		r.awaitWork(w.name, applied(metav1.ConditionTrue))
-		r.awaitRecord(w.name, recorded(o.GetName()))
+// shared creates two works with the same object.
+func (f *fixture) shared(name string, o object) (first, second manifestWork) {
+	f.Helper()
+	first, second = manifestWork{name: name + "-one", manifests: []object{o}}, manifestWork{name: name + "-two", manifests: []object{o}}
+	for _, w := range []manifestWork{first, second} {
+		f.create(w)
+		f.awaitWork(w.name, applied(metav1.ConditionTrue))
+		f.awaitRecord(w.name, recorded(o.GetName()))
 	}
-	r.awaitLive(o, ownedBy(r.mustRecord(one.name), r.mustRecord(two.name)))
-	return one, two
+	f.awaitLive(o, ownedBy(f.mustRecord(first.name), f.mustRecord(second.name)))
+	return first, second
 }
 
-func sharedObjectOfDeletedWork(t *testing.T) {
-	r := unpolled(t)
-	cm := r.configMap("shared", "")
-	one, two := r.shared("d4", cm)
-	before := r.mustLive(cm)
-	r.delete(one.name)
-	r.awaitGone(one.name)
-	r.awaitLive(cm, same(before), ownedBy(r.mustRecord(two.name)))
+func sharedObjectSurvives(t *testing.T) {
+	f := unpolled(t)
+	cm := f.configMap("shared", "")
+	first, second := f.shared(f.namespace, cm)
+	before := f.mustLive(cm)
+	f.delete(first.name)
+	f.awaitGone(first.name)
+	f.awaitLive(cm, sameUID(before), ownedBy(f.mustRecord(second.name)))
 }
 
 func sharedObjectDropped(t *testing.T) {
-	r := unpolled(t)
-	cm := r.configMap("shared", "")
-	one, two := r.shared("d5", cm)
-	before := r.mustLive(cm)
-	one.manifests = []object{r.configMap("other", "")}
-	r.update(one)
-	r.awaitRecord(one.name, recorded("other"))
-	r.awaitLive(cm, same(before), ownedBy(r.mustRecord(two.name)))
+	f := unpolled(t)
+	cm := f.configMap("shared", "")
+	first, second := f.shared(f.namespace, cm)
+	before := f.mustLive(cm)
+	first.manifests = []object{f.configMap("other", "")}
+	f.update(first)
+	f.awaitRecord(first.name, recorded("other"))
+	f.awaitLive(cm, sameUID(before), ownedBy(f.mustRecord(second.name)))
 }
 
 func orphanAll(t *testing.T) {
-	r := unpolled(t)
-	one, two := r.configMap("one", ""), r.gadget("two", nil)
-	r.create(manifestWork{name: "d6", manifests: []object{one, two},
+	f := unpolled(t)
+	first, second := f.configMap("one", ""), f.gadget("two", nil)
+	f.create(manifestWork{name: f.namespace, manifests: []object{first, second},
 		deleteOption: &workv1.DeleteOption{PropagationPolicy: workv1.DeletePropagationPolicyTypeOrphan}})
-	r.awaitWork("d6", applied(metav1.ConditionTrue))
-	before := []object{r.awaitLive(one, ownedBy()), r.awaitLive(two, ownedBy())}
+	f.awaitWork(f.namespace, applied(metav1.ConditionTrue))
+	before := []object{f.awaitLive(first, ownedBy()), f.awaitLive(second, ownedBy())}
 
-	r.delete("d6")
-	r.awaitGone("d6")
-	r.must(same(before[0])(r.mustLive(one)))
-	r.must(same(before[1])(r.mustLive(two)))
+	f.delete(f.namespace)
+	f.awaitGone(f.namespace)
+	f.must(sameUID(before[0])(f.mustLive(first)))
+	f.must(sameUID(before[1])(f.mustLive(second)))
 }
 
-// orphaning is the delete option that lets only the one object stay.
+// orphaning returns a delete option that orphans only the given object.
 func orphaning(o object) *workv1.DeleteOption {
 	return &workv1.DeleteOption{
 		PropagationPolicy: workv1.DeletePropagationPolicyTypeSelectivelyOrphan,
@@ -139,120 +139,120 @@ func orphaning(o object) *workv1.DeleteOption {
 }
 
 func orphanSome(t *testing.T) {
-	r := unpolled(t)
-	one, two := r.configMap("one", ""), r.configMap("two", "")
-	r.create(manifestWork{name: "d7", manifests: []object{one, two}, deleteOption: orphaning(one)})
-	r.awaitWork("d7", applied(metav1.ConditionTrue))
-	before := r.awaitLive(one, ownedBy())
-	r.awaitLive(two, ownedBy(r.mustRecord("d7")))
+	f := unpolled(t)
+	first, second := f.configMap("one", ""), f.configMap("two", "")
+	f.create(manifestWork{name: f.namespace, manifests: []object{first, second}, deleteOption: orphaning(first)})
+	f.awaitWork(f.namespace, applied(metav1.ConditionTrue))
+	before := f.awaitLive(first, ownedBy())
+	f.awaitLive(second, ownedBy(f.mustRecord(f.namespace)))
 
-	r.delete("d7")
-	r.awaitGone("d7")
-	r.must(same(before)(r.mustLive(one)))
-	r.mustNotLive(two)
+	f.delete(f.namespace)
+	f.awaitGone(f.namespace)
+	f.must(sameUID(before)(f.mustLive(first)))
+	f.mustNotLive(second)
 }
 
 func orphaningRevoked(t *testing.T) {
-	r := unpolled(t)
-	one, two := r.configMap("one", ""), r.configMap("two", "")
-	w := manifestWork{name: "d9", manifests: []object{one, two}, deleteOption: orphaning(one)}
-	r.create(w)
-	r.awaitWork("d9", applied(metav1.ConditionTrue))
-	r.awaitLive(one, ownedBy())
+	f := unpolled(t)
+	first, second := f.configMap("one", ""), f.configMap("two", "")
+	w := manifestWork{name: f.namespace, manifests: []object{first, second}, deleteOption: orphaning(first)}
+	f.create(w)
+	f.awaitWork(f.namespace, applied(metav1.ConditionTrue))
+	f.awaitLive(first, ownedBy())
 
 	w.deleteOption = nil
-	r.update(w)
-	r.awaitLive(one, ownedBy(r.mustRecord("d9")))
-	r.awaitWork("d9", applied(metav1.ConditionTrue))
-	r.awaitRecord("d9", recorded("one", "two"))
-	r.delete("d9")
-	r.awaitGone("d9")
-	r.mustNotLive(one)
-	r.mustNotLive(two)
+	f.update(w)
+	f.awaitLive(first, ownedBy(f.mustRecord(f.namespace)))
+	f.awaitWork(f.namespace, applied(metav1.ConditionTrue))
+	f.awaitRecord(f.namespace, recorded("one", "two"))
+	f.delete(f.namespace)
+	f.awaitGone(f.namespace)
+	f.mustNotLive(first)
+	f.mustNotLive(second)
 }
 
 func orphanCoOwned(t *testing.T) {
-	r := unpolled(t)
-	cm := r.configMap("shared", "")
-	one, two := r.shared("d10", cm)
-	one.deleteOption = &workv1.DeleteOption{PropagationPolicy: workv1.DeletePropagationPolicyTypeOrphan}
-	r.update(one)
-	r.awaitLive(cm, ownedBy(r.mustRecord(two.name)))
-	r.awaitWork(one.name, applied(metav1.ConditionTrue))
+	f := unpolled(t)
+	cm := f.configMap("shared", "")
+	first, second := f.shared(f.namespace, cm)
+	first.deleteOption = &workv1.DeleteOption{PropagationPolicy: workv1.DeletePropagationPolicyTypeOrphan}
+	f.update(first)
+	f.awaitLive(cm, ownedBy(f.mustRecord(second.name)))
+	f.awaitWork(first.name, applied(metav1.ConditionTrue))
 }
 
-func recreatedByAnother(t *testing.T) {
-	r := unpolled(t)
-	cm := r.configMap("cm", "ours")
-	r.create(manifestWork{name: "d11", manifests: []object{cm}})
-	r.awaitWork("d11", applied(metav1.ConditionTrue))
-	r.awaitRecord("d11", recorded("cm"))
-	r.fence()
-	r.must(spoke.Delete(r.Context(), cm.DeepCopy()))
-	theirs := r.configMap("cm", "theirs")
-	r.must(spoke.Create(r.Context(), theirs))
+func recreatedExternally(t *testing.T) {
+	f := unpolled(t)
+	cm := f.configMap("cm", "ours")
+	f.create(manifestWork{name: f.namespace, manifests: []object{cm}})
+	f.awaitWork(f.namespace, applied(metav1.ConditionTrue))
+	f.awaitRecord(f.namespace, recorded("cm"))
+	f.fence()
+	f.must(spoke.Delete(f.Context(), cm.DeepCopy()))
+	theirs := f.configMap("cm", "theirs")
+	f.must(spoke.Create(f.Context(), theirs))
 
-	r.delete("d11")
-	r.awaitGone("d11")
-	r.must(same(theirs)(r.mustLive(cm)))
+	f.delete(f.namespace)
+	f.awaitGone(f.namespace)
+	f.must(sameUID(theirs)(f.mustLive(cm)))
 }
 
-func otherVersionOfSameResource(t *testing.T) {
-	r := unpolled(t)
-	beta := newObject(testGroup+"/v1beta1", "Gadget", r.namespace, "gadget", map[string]any{"spec": map[string]any{}})
-	w := manifestWork{name: "d12", manifests: []object{beta}}
-	r.create(w)
-	r.awaitWork("d12", applied(metav1.ConditionTrue))
-	record := r.awaitRecord("d12", recorded("gadget"))
-	before := r.mustLive(beta)
+func versionChange(t *testing.T) {
+	f := unpolled(t)
+	beta := newObject(testGroup+"/v1beta1", "Gadget", f.namespace, "gadget", map[string]any{"spec": map[string]any{}})
+	w := manifestWork{name: f.namespace, manifests: []object{beta}}
+	f.create(w)
+	f.awaitWork(f.namespace, applied(metav1.ConditionTrue))
+	record := f.awaitRecord(f.namespace, recorded("gadget"))
+	before := f.mustLive(beta)
 
-	w.manifests = []object{r.gadget("gadget", map[string]any{"size": "large"})}
-	r.update(w)
-	r.awaitLive(w.manifests[0], same(before), field("large", "spec", "size"), ownedBy(record))
-	r.awaitRecord("d12", recorded("gadget"), func(record *workv1.AppliedManifestWork) error {
+	w.manifests = []object{f.gadget("gadget", map[string]any{"size": "large"})}
+	f.update(w)
+	f.awaitLive(w.manifests[0], sameUID(before), field("large", "spec", "size"), ownedBy(record))
+	f.awaitRecord(f.namespace, recorded("gadget"), func(record *workv1.AppliedManifestWork) error {
 		return equal("v1", record.Status.AppliedResources[0].Version)
 	})
-	r.fence()
-	r.must(same(before)(r.mustLive(beta)))
+	f.fence()
+	f.must(sameUID(before)(f.mustLive(beta)))
 }
 
-func deletedBeforeTheAgentSawIt(t *testing.T) {
-	r := alone(t, agentOptions{})
-	cm := r.configMap("cm", "")
-	r.create(manifestWork{name: "d20", manifests: []object{cm}})
-	r.delete("d20")
-	r.awaitGone("d20")
-	r.startAgent()
-	r.fence()
-	r.mustNotLive(cm)
-	r.awaitRecordGone("d20")
+func deletedBeforeApply(t *testing.T) {
+	f := isolated(t, agentOptions{})
+	cm := f.configMap("cm", "")
+	f.create(manifestWork{name: f.namespace, manifests: []object{cm}})
+	f.delete(f.namespace)
+	f.awaitGone(f.namespace)
+	f.startAgent()
+	f.fence()
+	f.mustNotLive(cm)
+	f.awaitRecordGone(f.namespace)
 }
 
-// A work that has gone does not prove that its object has: one that the agent may no longer read
-// it forgets. What would collect it by its owner reference is held off here by a finalizer.
+// A deleted work does not prove that its object is gone: the agent forgets objects that it may no longer read. A
+// finalizer blocks garbage collection here.
 func unreadableObject(t *testing.T) {
-	r := alone(t, agentOptions{})
+	f := isolated(t, agentOptions{})
 	definition := newDefinition("Keepsake", "keepsakes")
-	r.must(unstructured.SetNestedField(definition.Object, "lost.wheelwright.dev", "spec", "group"))
+	f.must(unstructured.SetNestedField(definition.Object, "lost.wheelwright.dev", "spec", "group"))
 	definition.SetName("keepsakes.lost.wheelwright.dev")
 	role := &rbacv1.ClusterRole{
-		ObjectMeta: metav1.ObjectMeta{Name: r.namespace, Labels: map[string]string{rbac.AggregateLabel: "true"}},
+		ObjectMeta: metav1.ObjectMeta{Name: f.namespace, Labels: map[string]string{rbac.AggregateLabel: "true"}},
 		Rules:      []rbacv1.PolicyRule{{APIGroups: []string{"lost.wheelwright.dev"}, Resources: []string{"*"}, Verbs: []string{"*"}}},
 	}
-	r.must(spoke.Create(r.Context(), definition))
-	r.must(spoke.Create(r.Context(), role))
-	keepsake := newObject("lost.wheelwright.dev/v1", "Keepsake", r.namespace, "keepsake", nil)
-	r.startAgent()
-	r.create(manifestWork{name: r.namespace, manifests: []object{keepsake}})
-	r.awaitWork(r.namespace, applied(metav1.ConditionTrue))
-	r.awaitRecord(r.namespace, recorded("keepsake"))
-	before := r.mustLive(keepsake)
-	r.edit(keepsake, map[string]any{"metadata": map[string]any{"finalizers": []any{"conformance.wheelwright.dev/hold"}}})
+	f.must(spoke.Create(f.Context(), definition))
+	f.must(spoke.Create(f.Context(), role))
+	keepsake := newObject("lost.wheelwright.dev/v1", "Keepsake", f.namespace, "keepsake", nil)
+	f.startAgent()
+	f.create(manifestWork{name: f.namespace, manifests: []object{keepsake}})
+	f.awaitWork(f.namespace, applied(metav1.ConditionTrue))
+	f.awaitRecord(f.namespace, recorded("keepsake"))
+	before := f.mustLive(keepsake)
+	f.edit(keepsake, map[string]any{"metadata": map[string]any{"finalizers": []any{"conformance.wheelwright.dev/hold"}}})
 
-	r.must(spoke.Delete(r.Context(), role))
-	r.await("the loss of the right", func() error { return r.agentMayNotRead("lost.wheelwright.dev", "keepsakes") })
-	r.delete(r.namespace)
-	r.awaitGone(r.namespace)
-	r.must(same(before)(r.mustLive(keepsake)))
-	r.edit(keepsake, map[string]any{"metadata": map[string]any{"finalizers": nil}})
+	f.must(spoke.Delete(f.Context(), role))
+	f.await("the permission to be revoked", func() error { return f.agentMayNotRead("lost.wheelwright.dev", "keepsakes") })
+	f.delete(f.namespace)
+	f.awaitGone(f.namespace)
+	f.must(sameUID(before)(f.mustLive(keepsake)))
+	f.edit(keepsake, map[string]any{"metadata": map[string]any{"finalizers": nil}})
 }

@@ -1,30 +1,29 @@
-// Package conformance holds the table of what a work agent of Open Cluster Management does, as
-// tests against real API servers, and runs it against any agent.
+// Package conformance tests the behavior of an Open Cluster Management work agent against real API servers: apply,
+// status and feedback, deletion and eviction, and the hub's admission. Start with TestApply; fixture_test.go has the
+// setup.
 //
-// The rows are named A (apply), F (status and feedback), D (deletion and eviction) and W (the
-// hub's admission). By default they run against the stand-in of this project, in this process:
+// By default, the tests run against this project's in-process stand-in:
 //
 //	go test -race ./fleet/ocm/conformance
 //
-// and against OCM's own agent, whose v1.3.1 is the reference, with
+// To run them against OCM's agent, whose v1.3.1 is the reference, pass the binary built from ./cmd/work in OCM's
+// repository:
 //
 //	WORK_AGENT=/path/to/ocm/work go test ./fleet/ocm/conformance
 //
-// where the path is that of the binary built from ./cmd/work of OCM's repository. Rows that need
-// an agent to apply again sooner than OCM's four minutes are cut short for it. All agents run
-// under the rights of package rbac.
+// Tests that need a resync sooner than OCM's four minutes are shortened for it. All agents run with the permissions of
+// package rbac.
 //
-// Beyond the table, agents are crashed in the middle of things, and what they write into statuses
-// is compared word for word with what OCM's agent wrote: testdata/status, rewritten by running
-// the test TestWording with WORK_AGENT and -update.
+// TestCrash kills agents mid-operation. TestWording compares statuses verbatim with OCM's output in testdata/status;
+// run it with WORK_AGENT and -update to regenerate those files.
 //
-// Rows that the stand-in leaves out, because Wheelwright never asks for what they are about:
+// The stand-in omits these features, which Wheelwright does not use:
 //
-//	A31, A32       ignoreFields of server-side apply
-//	A34, A35       executors on the spoke
-//	A36, D21       Complete, and the time to live that follows it
-//	F7             raw JSON feedback, off by default in OCM
-//	F26, F27, F28  condition rules
+//   - ignoreFields of server-side apply
+//   - executors on the spoke
+//   - the Complete condition and its time to live
+//   - raw JSON feedback, which is off by default in OCM
+//   - condition rules
 //
-// That manifests without apiVersion are refused (W6) is the API server's doing.
+// Manifests without an apiVersion are rejected by the API server itself.
 package conformance

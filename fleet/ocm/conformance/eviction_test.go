@@ -10,107 +10,106 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/work"
 )
 
-// TestEviction holds the rows of records whose work has gone without a word, and of hubs that
-// agents move to.
+// TestEviction covers records whose work has vanished, and agents that move to another hub.
 func TestEviction(t *testing.T) {
-	t.Run("D13", workLost)
-	t.Run("D13b", workComesBackInTime)
-	t.Run("D15", evictionDisabled)
-	t.Run("D16", otherHub)
-	t.Run("D17", otherHubAndAgent)
-	t.Run("D18", recordWithoutWork)
+	t.Run("work lost", workLost)
+	t.Run("work restored in time", workRestoredInTime)
+	t.Run("eviction disabled", evictionDisabled)
+	t.Run("other hub", otherHub)
+	t.Run("other hub and agent", otherHubAndAgent)
+	t.Run("record without work", recordWithoutWork)
 }
 
-// lose applies a work and removes it behind the back of the agent, which is stopped afterwards.
-func (r *row) lose(w manifestWork) {
-	r.Helper()
-	r.startAgent()
-	r.create(w)
-	r.awaitWork(w.name, applied(metav1.ConditionTrue))
-	r.awaitRecord(w.name, recorded(w.manifests[0].GetName()))
-	r.stopAgent()
-	r.forceDelete(w.name)
+// lose applies a work, stops the agent, and force-deletes the work.
+func (f *fixture) lose(w manifestWork) {
+	f.Helper()
+	f.startAgent()
+	f.create(w)
+	f.awaitWork(w.name, applied(metav1.ConditionTrue))
+	f.awaitRecord(w.name, recorded(w.manifests[0].GetName()))
+	f.stopAgent()
+	f.forceDelete(w.name)
 }
 
 func workLost(t *testing.T) {
-	r := alone(t, agentOptions{})
-	cm := r.configMap("cm", "")
-	r.lose(manifestWork{name: "d13", manifests: []object{cm}})
-	r.startAgent()
+	f := isolated(t, agentOptions{})
+	cm := f.configMap("cm", "")
+	f.lose(manifestWork{name: f.namespace, manifests: []object{cm}})
+	f.startAgent()
 
-	record := r.awaitRecord("d13", evicting(true))
-	r.mustLive(cm)
-	r.options.evictionGrace = 3 * time.Second
-	r.restartAgent()
-	r.awaitRecordGone("d13")
-	r.awaitLiveGone(cm)
-	if waited := time.Since(record.Status.EvictionStartTime.Time); waited < r.options.evictionGrace {
-		t.Errorf("evicted after %v, want no sooner than %v", waited, r.options.evictionGrace)
+	record := f.awaitRecord(f.namespace, evicting(true))
+	f.mustLive(cm)
+	f.options.evictionGrace = 3 * time.Second
+	f.restartAgent()
+	f.awaitRecordGone(f.namespace)
+	f.awaitLiveGone(cm)
+	if waited := time.Since(record.Status.EvictionStartTime.Time); waited < f.options.evictionGrace {
+		t.Errorf("evicted after %v, want no sooner than %v", waited, f.options.evictionGrace)
 	}
 }
 
-func workComesBackInTime(t *testing.T) {
-	r := alone(t, agentOptions{})
-	cm := r.configMap("cm", "")
-	w := manifestWork{name: "d13b", manifests: []object{cm}}
-	r.lose(w)
-	r.startAgent()
-	record := r.awaitRecord("d13b", evicting(true))
-	before := r.mustLive(cm)
+func workRestoredInTime(t *testing.T) {
+	f := isolated(t, agentOptions{})
+	cm := f.configMap("cm", "")
+	w := manifestWork{name: f.namespace, manifests: []object{cm}}
+	f.lose(w)
+	f.startAgent()
+	record := f.awaitRecord(f.namespace, evicting(true))
+	before := f.mustLive(cm)
 
-	r.create(w)
-	r.awaitRecord("d13b", evicting(false))
-	r.awaitWork("d13b", applied(metav1.ConditionTrue))
-	r.awaitLive(cm, same(before), ownedBy(record))
+	f.create(w)
+	f.awaitRecord(f.namespace, evicting(false))
+	f.awaitWork(f.namespace, applied(metav1.ConditionTrue))
+	f.awaitLive(cm, sameUID(before), ownedBy(record))
 }
 
 func evictionDisabled(t *testing.T) {
-	r := alone(t, agentOptions{})
-	cm := r.configMap("cm", "")
-	r.lose(manifestWork{name: "d15", manifests: []object{cm}})
-	r.startAgent()
-	r.awaitRecord("d15", evicting(true))
-	r.stopAgent()
+	f := isolated(t, agentOptions{})
+	cm := f.configMap("cm", "")
+	f.lose(manifestWork{name: f.namespace, manifests: []object{cm}})
+	f.startAgent()
+	f.awaitRecord(f.namespace, evicting(true))
+	f.stopAgent()
 
-	r.options.evictionGrace = work.NeverEvict
-	r.startAgent()
-	r.awaitRecord("d15", evicting(false))
-	r.fence()
-	r.must(evicting(false)(r.mustRecord("d15")))
-	r.mustLive(cm)
+	f.options.evictionGrace = work.NeverEvict
+	f.startAgent()
+	f.awaitRecord(f.namespace, evicting(false))
+	f.fence()
+	f.must(evicting(false)(f.mustRecord(f.namespace)))
+	f.mustLive(cm)
 }
 
-// move applies a work on the one hub, and a copy of it by an agent of the second.
-func (r *row) move(w manifestWork, agentID string) (before *workv1.AppliedManifestWork) {
-	r.Helper()
-	r.startAgent()
-	r.create(w)
-	r.awaitWork(w.name, applied(metav1.ConditionTrue))
-	before = r.awaitRecord(w.name, recorded(w.manifests[0].GetName()))
-	r.stopAgent()
+// move applies a work from the first hub, and then a copy from the second hub.
+func (f *fixture) move(w manifestWork, agentID string) (before *workv1.AppliedManifestWork) {
+	f.Helper()
+	f.startAgent()
+	f.create(w)
+	f.awaitWork(w.name, applied(metav1.ConditionTrue))
+	before = f.awaitRecord(w.name, recorded(w.manifests[0].GetName()))
+	f.stopAgent()
 
-	r.use(secondHub)
-	r.agentID = agentID
-	r.create(w)
-	r.startAgent()
-	r.awaitWork(w.name, applied(metav1.ConditionTrue), available(metav1.ConditionTrue))
-	r.awaitRecord(w.name, recorded(w.manifests[0].GetName()))
+	f.use(secondHub)
+	f.agentID = agentID
+	f.create(w)
+	f.startAgent()
+	f.awaitWork(w.name, applied(metav1.ConditionTrue), available(metav1.ConditionTrue))
+	f.awaitRecord(w.name, recorded(w.manifests[0].GetName()))
 	return before
 }
 
 func otherHub(t *testing.T) {
-	r := alone(t, agentOptions{})
-	cm := r.configMap("cm", "")
-	seen := r.liveHistory(cm)
-	former := r.move(manifestWork{name: "d16", manifests: []object{cm}}, r.agentID)
+	f := isolated(t, agentOptions{})
+	cm := f.configMap("cm", "")
+	seen := f.liveHistory(cm)
+	previous := f.move(manifestWork{name: f.namespace, manifests: []object{cm}}, f.agentID)
 
-	r.options.evictionGrace = 3 * time.Second
-	r.restartAgent()
-	r.await("the former record", func() error {
+	f.options.evictionGrace = 3 * time.Second
+	f.restartAgent()
+	f.await("the former record", func() error {
 		record := &workv1.AppliedManifestWork{}
-		return gone(former, spoke.Get(r.Context(), keyOf(former), record))
+		return gone(previous, spoke.Get(f.Context(), keyOf(previous), record))
 	})
-	r.awaitLive(cm, ownedBy(r.mustRecord("d16")))
+	f.awaitLive(cm, ownedBy(f.mustRecord(f.namespace)))
 	for _, version := range seen.all() {
 		if version.GetUID() != seen.all()[0].GetUID() || version.GetDeletionTimestamp() != nil {
 			t.Errorf("the object has been deleted: %v", version.GetUID())
@@ -119,35 +118,35 @@ func otherHub(t *testing.T) {
 }
 
 func otherHubAndAgent(t *testing.T) {
-	r := alone(t, agentOptions{evictionGrace: time.Second})
-	cm := r.configMap("cm", "")
-	former := r.move(manifestWork{name: "d17", manifests: []object{cm}}, "another-"+r.agentID)
+	f := isolated(t, agentOptions{evictionGrace: time.Second})
+	cm := f.configMap("cm", "")
+	previous := f.move(manifestWork{name: f.namespace, manifests: []object{cm}}, "another-"+f.agentID)
 
-	// Well after the grace period of the other, a record of this agent's own is evicted.
-	orphan := r.orphanRecord("d17-orphan")
-	r.await("an own record", func() error {
+	// Evicting one of this agent's own records proves that the grace period has passed.
+	orphan := f.orphanRecord(f.namespace + "-orphan")
+	f.await("an own record", func() error {
 		record := &workv1.AppliedManifestWork{}
-		return gone(orphan, spoke.Get(r.Context(), keyOf(orphan), record))
+		return gone(orphan, spoke.Get(f.Context(), keyOf(orphan), record))
 	})
-	r.must(spoke.Get(r.Context(), keyOf(former), former))
-	r.must(evicting(false)(former))
-	r.awaitLive(cm, ownedBy(former, r.mustRecord("d17")))
+	f.must(spoke.Get(f.Context(), keyOf(previous), previous))
+	f.must(evicting(false)(previous))
+	f.awaitLive(cm, ownedBy(previous, f.mustRecord(f.namespace)))
 }
 
 func recordWithoutWork(t *testing.T) {
-	r := alone(t, agentOptions{evictionGrace: time.Second})
-	r.orphanRecord("d18")
-	r.startAgent()
-	r.awaitRecordGone("d18")
+	f := isolated(t, agentOptions{evictionGrace: time.Second})
+	f.orphanRecord(f.namespace)
+	f.startAgent()
+	f.awaitRecordGone(f.namespace)
 }
 
-// orphanRecord makes a record of this hub and agent for a work that is not there.
-func (r *row) orphanRecord(name string) *workv1.AppliedManifestWork {
-	r.Helper()
+// orphanRecord creates a record of this hub and agent for a work that does not exist.
+func (f *fixture) orphanRecord(name string) *workv1.AppliedManifestWork {
+	f.Helper()
 	record := &workv1.AppliedManifestWork{
-		ObjectMeta: metav1.ObjectMeta{Name: r.recordName(name), Finalizers: []string{workv1.AppliedManifestWorkFinalizer}},
-		Spec:       workv1.AppliedManifestWorkSpec{HubHash: work.HubHash(r.hubURL), AgentID: r.agentID, ManifestWorkName: name},
+		ObjectMeta: metav1.ObjectMeta{Name: f.recordName(name), Finalizers: []string{workv1.AppliedManifestWorkFinalizer}},
+		Spec:       workv1.AppliedManifestWorkSpec{HubHash: work.HubHash(f.hubURL), AgentID: f.agentID, ManifestWorkName: name},
 	}
-	r.must(spoke.Create(r.Context(), record))
+	f.must(spoke.Create(f.Context(), record))
 	return record
 }

@@ -35,84 +35,84 @@ func (h *history[T]) all() []T {
 	return append([]T(nil), h.versions...)
 }
 
-// workHistory watches a work, which need not be there yet.
-func (r *row) workHistory(name string) *history[*workv1.ManifestWork] {
-	r.Helper()
-	return follow[*workv1.ManifestWork](r, r.hub, &workv1.ManifestWorkList{}, client.InNamespace(r.cluster), name)
+// workHistory watches a work, which need not exist yet.
+func (f *fixture) workHistory(name string) *history[*workv1.ManifestWork] {
+	f.Helper()
+	return follow[*workv1.ManifestWork](f, f.hub, &workv1.ManifestWorkList{}, client.InNamespace(f.cluster), name)
 }
 
-// liveHistory watches an object on the spoke, which need not be there yet.
-func (r *row) liveHistory(manifest object) *history[object] {
-	r.Helper()
+// liveHistory watches an object on the spoke, which need not exist yet.
+func (f *fixture) liveHistory(manifest object) *history[object] {
+	f.Helper()
 	list := &unstructured.UnstructuredList{}
 	list.SetGroupVersionKind(manifest.GroupVersionKind().GroupVersion().WithKind(manifest.GetKind() + "List"))
-	return follow[object](r, spoke, list, client.InNamespace(manifest.GetNamespace()), manifest.GetName())
+	return follow[object](f, spoke, list, client.InNamespace(manifest.GetNamespace()), manifest.GetName())
 }
 
-func follow[T client.Object](r *row, in *cluster, list client.ObjectList, namespace client.InNamespace, name string) *history[T] {
-	r.Helper()
+func follow[T client.Object](f *fixture, c *cluster, list client.ObjectList, namespace client.InNamespace, name string) *history[T] {
+	f.Helper()
 	selector := client.MatchingFieldsSelector{Selector: fields.OneTermEqualSelector("metadata.name", name)}
 	// A watch without a resource version can start at an earlier state, if the API server's cache lags.
 	h := &history[T]{}
-	r.must(in.List(r.Context(), list, namespace, selector))
-	r.must(meta.EachListItem(list, func(item runtime.Object) error {
+	f.must(c.List(f.Context(), list, namespace, selector))
+	f.must(meta.EachListItem(list, func(item runtime.Object) error {
 		h.add(item.(T))
 		return nil
 	}))
 	ctx, cancel := context.WithCancel(context.Background())
-	events, err := in.Watch(ctx, list, namespace, selector, &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: list.GetResourceVersion()}})
+	events, err := c.Watch(ctx, list, namespace, selector, &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: list.GetResourceVersion()}})
 	if err != nil {
 		cancel()
-		r.Fatal(err)
+		f.Fatal(err)
 	}
-	ended := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
-		defer close(ended)
+		defer close(done)
 		for event := range events.ResultChan() {
 			if version, ok := event.Object.(T); ok && event.Type != watch.Deleted {
 				h.add(version)
 			}
 		}
 	}()
-	r.Cleanup(func() { cancel(); events.Stop(); <-ended })
+	f.Cleanup(func() { cancel(); events.Stop(); <-done })
 	return h
 }
 
-// awaitVersion waits for a version, past or to come, that satisfies all checks.
-func awaitVersion[T client.Object](r *row, h *history[T], what string, checks ...func(T) error) {
-	r.Helper()
-	r.await(what, func() error {
+// awaitVersion waits for any past or future version that passes all checks.
+func awaitVersion[T client.Object](f *fixture, h *history[T], what string, checks ...func(T) error) {
+	f.Helper()
+	f.await(what, func() error {
 		for _, version := range h.all() {
 			if all(version, checks) == nil {
 				return nil
 			}
 		}
-		return fmt.Errorf("none of the %d versions was like that", len(h.all()))
+		return fmt.Errorf("none of the %d versions matches", len(h.all()))
 	})
 }
 
-// creation is the revision of the cluster at which the object came into being.
-func creation(r *row, h *history[object]) int {
-	r.Helper()
-	r.await("creation", func() error {
+// creation returns the resource version at which the object was created.
+func creation(f *fixture, h *history[object]) int {
+	f.Helper()
+	f.await("creation", func() error {
 		if len(h.all()) == 0 {
 			return fmt.Errorf("it has not been created")
 		}
 		return nil
 	})
 	revision, err := strconv.Atoi(h.all()[0].GetResourceVersion())
-	r.must(err)
+	f.must(err)
 	return revision
 }
 
-// transition is when the condition last changed; it must be there.
-func transition(r *row, conditions []metav1.Condition, kind string) metav1.Time {
-	r.Helper()
+// transition returns the last transition time of a condition, which must exist.
+func transition(f *fixture, conditions []metav1.Condition, kind string) metav1.Time {
+	f.Helper()
 	for _, condition := range conditions {
 		if condition.Type == kind {
 			return condition.LastTransitionTime
 		}
 	}
-	r.Fatalf("there is no condition %s", kind)
+	f.Fatalf("there is no condition %s", kind)
 	return metav1.Time{}
 }

@@ -26,15 +26,15 @@ import (
 // testGroup is the API group of the kinds in testdata that the agent may apply.
 const testGroup = "conformance.wheelwright.dev"
 
-// The control planes of all rows. The second hub is the one that agents move to; it also has the
-// admission webhooks, which would keep some rows from making the works that they are about.
+// The control planes that all tests share. Agents move to the second hub. Only that hub has the admission webhooks,
+// which would reject the works of some tests.
 var (
 	hub       *cluster
 	secondHub *cluster
 	spoke     *cluster
 )
 
-// cluster is a control plane and an administrator's client of it.
+// cluster is a control plane with an admin client.
 type cluster struct {
 	*embedded.ControlPlane
 	client.WithWatch
@@ -46,7 +46,7 @@ func TestMain(m *testing.M) {
 		fmt.Println("conformance: skipped, because it starts three control planes")
 		return
 	}
-	// Rows mostly wait. Two at a time, as many as there are cores, would take ages.
+	// The tests mostly wait, so run many more in parallel than there are cores.
 	if err := flag.Set("test.parallel", "12"); err != nil {
 		panic(err)
 	}
@@ -110,7 +110,7 @@ func newClient(config *rest.Config) (client.WithWatch, error) {
 	return client.NewWithWatch(config, client.Options{Scheme: scheme()})
 }
 
-// prepareSpoke gives the agents their identity, and the right to apply the rows' kinds.
+// prepareSpoke creates the agents' ServiceAccount, and allows it to apply the test kinds.
 func prepareSpoke(ctx context.Context) error {
 	if err := rbac.InstallSpoke(ctx, spoke.RESTConfig()); err != nil {
 		return err

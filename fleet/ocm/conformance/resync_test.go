@@ -8,31 +8,31 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// TestResync holds what comes of an agent that applies again although nothing has changed.
+// TestResync covers the periodic reapplying of unchanged works.
 func TestResync(t *testing.T) {
-	t.Run("A15", driftIsReverted)
-	t.Run("A16", deletedObjectComesBack)
+	t.Run("drift is reverted", driftIsReverted)
+	t.Run("deleted object is recreated", deletedObjectIsRecreated)
 }
 
 func driftIsReverted(t *testing.T) {
-	r := alone(t, agentOptions{resync: time.Second})
-	r.startAgent()
-	gadget := r.gadget("gadget", map[string]any{"size": "small"})
-	w := manifestWork{name: "a15", manifests: []object{gadget}}
-	r.create(w)
-	r.awaitWork("a15", applied(metav1.ConditionTrue))
-	r.fence()
-	seen := r.workHistory("a15")
+	f := isolated(t, agentOptions{resync: time.Second})
+	f.startAgent()
+	gadget := f.gadget("gadget", map[string]any{"size": "small"})
+	w := manifestWork{name: f.namespace, manifests: []object{gadget}}
+	f.create(w)
+	f.awaitWork(f.namespace, applied(metav1.ConditionTrue))
+	f.fence()
+	seen := f.workHistory(f.namespace)
 
-	r.edit(gadget, map[string]any{"spec": map[string]any{"size": "large"}})
+	f.edit(gadget, map[string]any{"spec": map[string]any{"size": "large"}})
 	if !canResync() {
-		r.fence()
-		r.must(field("large", "spec", "size")(r.mustLive(gadget)))
+		f.fence()
+		f.must(field("large", "spec", "size")(f.mustLive(gadget)))
 		w.labels = map[string]string{"an": "apply"}
-		r.update(w)
+		f.update(w)
 	}
-	r.awaitLive(gadget, field("small", "spec", "size"))
-	r.fence()
+	f.awaitLive(gadget, field("small", "spec", "size"))
+	f.fence()
 	for _, version := range seen.all() {
 		if !meta.IsStatusConditionTrue(version.Status.Conditions, "Applied") {
 			t.Errorf("version %s is not Applied: %v", version.ResourceVersion, version.Status.Conditions)
@@ -40,34 +40,34 @@ func driftIsReverted(t *testing.T) {
 	}
 }
 
-func deletedObjectComesBack(t *testing.T) {
-	r := alone(t, agentOptions{resync: hour}) // a resync could recreate the object before a poll reports its loss
-	r.startAgent()
-	gadget := r.gadget("gadget", nil)
-	w := manifestWork{name: "a16", manifests: []object{gadget}, configs: []config{healthOf(gadget)}}
-	r.create(w)
-	r.awaitLive(gadget)
-	r.report(gadget, map[string]any{"isHealthy": true})
-	r.awaitWork("a16", values(0, map[string]any{"isHealthy": true}))
+func deletedObjectIsRecreated(t *testing.T) {
+	f := isolated(t, agentOptions{resync: hour}) // a resync could recreate the object before a poll reports its loss
+	f.startAgent()
+	gadget := f.gadget("gadget", nil)
+	w := manifestWork{name: f.namespace, manifests: []object{gadget}, configs: []config{healthOf(gadget)}}
+	f.create(w)
+	f.awaitLive(gadget)
+	f.report(gadget, map[string]any{"isHealthy": true})
+	f.awaitWork(f.namespace, values(0, map[string]any{"isHealthy": true}))
 
-	r.fence()
-	seen := r.workHistory("a16")
-	r.must(spoke.Delete(r.Context(), gadget.DeepCopy()))
-	awaitVersion(r, seen, "the loss is reported beside the former value",
+	f.fence()
+	seen := f.workHistory(f.namespace)
+	f.must(spoke.Delete(f.Context(), gadget.DeepCopy()))
+	awaitVersion(f, seen, "the loss is reported with the previous value",
 		manifestAvailable(0, metav1.ConditionFalse, "ResourceNotAvailable"), values(0, map[string]any{"isHealthy": true}))
-	r.fence()
-	r.mustNotLive(gadget)
+	f.fence()
+	f.mustNotLive(gadget)
 	w.labels = map[string]string{"an": "apply"}
-	r.update(w)
-	r.awaitLive(gadget)
-	r.awaitWork("a16", available(metav1.ConditionTrue), values(0, map[string]any{}))
+	f.update(w)
+	f.awaitLive(gadget)
+	f.awaitWork(f.namespace, available(metav1.ConditionTrue), values(0, map[string]any{}))
 
 	if canResync() {
-		r.options.resync = time.Second
-		r.restartAgent()
+		f.options.resync = time.Second
+		f.restartAgent()
 		for range 2 { // the restart itself can account for the first
-			r.must(spoke.Delete(r.Context(), gadget.DeepCopy()))
-			r.awaitLive(gadget)
+			f.must(spoke.Delete(f.Context(), gadget.DeepCopy()))
+			f.awaitLive(gadget)
 		}
 	}
 }

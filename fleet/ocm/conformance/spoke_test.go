@@ -9,24 +9,24 @@ import (
 )
 
 // record reads the work's AppliedManifestWork.
-func (r *row) record(name string) (*workv1.AppliedManifestWork, error) {
+func (f *fixture) record(name string) (*workv1.AppliedManifestWork, error) {
 	record := &workv1.AppliedManifestWork{}
-	return record, spoke.Get(r.Context(), client.ObjectKey{Name: r.recordName(name)}, record)
+	return record, spoke.Get(f.Context(), client.ObjectKey{Name: f.recordName(name)}, record)
 }
 
-func (r *row) mustRecord(name string) *workv1.AppliedManifestWork {
-	r.Helper()
-	record, err := r.record(name)
-	r.must(err)
+func (f *fixture) mustRecord(name string) *workv1.AppliedManifestWork {
+	f.Helper()
+	record, err := f.record(name)
+	f.must(err)
 	return record
 }
 
 // awaitRecord waits until the work's record satisfies all checks, and returns it.
-func (r *row) awaitRecord(name string, checks ...func(*workv1.AppliedManifestWork) error) *workv1.AppliedManifestWork {
-	r.Helper()
+func (f *fixture) awaitRecord(name string, checks ...func(*workv1.AppliedManifestWork) error) *workv1.AppliedManifestWork {
+	f.Helper()
 	var record *workv1.AppliedManifestWork
-	r.await("record of work "+name, func() (err error) {
-		if record, err = r.record(name); err != nil {
+	f.await("record of work "+name, func() (err error) {
+		if record, err = f.record(name); err != nil {
 			return err
 		}
 		return all(record, checks)
@@ -34,34 +34,34 @@ func (r *row) awaitRecord(name string, checks ...func(*workv1.AppliedManifestWor
 	return record
 }
 
-func (r *row) awaitRecordGone(name string) {
-	r.Helper()
-	r.await("record of work "+name, func() error {
-		record, err := r.record(name)
+func (f *fixture) awaitRecordGone(name string) {
+	f.Helper()
+	f.await("record of work "+name, func() error {
+		record, err := f.record(name)
 		return gone(record, err)
 	})
 }
 
 // live reads from the spoke the object that the manifest describes.
-func (r *row) live(manifest object) (object, error) {
+func (f *fixture) live(manifest object) (object, error) {
 	live := &unstructured.Unstructured{}
 	live.SetGroupVersionKind(manifest.GroupVersionKind())
-	return live, spoke.Get(r.Context(), client.ObjectKeyFromObject(manifest), live)
+	return live, spoke.Get(f.Context(), client.ObjectKeyFromObject(manifest), live)
 }
 
-func (r *row) mustLive(manifest object) object {
-	r.Helper()
-	live, err := r.live(manifest)
-	r.must(err)
+func (f *fixture) mustLive(manifest object) object {
+	f.Helper()
+	live, err := f.live(manifest)
+	f.must(err)
 	return live
 }
 
 // awaitLive waits until the object is on the spoke and satisfies all checks.
-func (r *row) awaitLive(manifest object, checks ...func(object) error) object {
-	r.Helper()
+func (f *fixture) awaitLive(manifest object, checks ...func(object) error) object {
+	f.Helper()
 	var live object
-	r.await(manifest.GetKind()+" "+manifest.GetName(), func() (err error) {
-		if live, err = r.live(manifest); err != nil {
+	f.await(manifest.GetKind()+" "+manifest.GetName(), func() (err error) {
+		if live, err = f.live(manifest); err != nil {
 			return err
 		}
 		return all(live, checks)
@@ -69,37 +69,37 @@ func (r *row) awaitLive(manifest object, checks ...func(object) error) object {
 	return live
 }
 
-func (r *row) awaitLiveGone(manifest object) {
-	r.Helper()
-	r.await(manifest.GetKind()+" "+manifest.GetName(), func() error {
-		live, err := r.live(manifest)
+func (f *fixture) awaitLiveGone(manifest object) {
+	f.Helper()
+	f.await(manifest.GetKind()+" "+manifest.GetName(), func() error {
+		live, err := f.live(manifest)
 		return gone(live, err)
 	})
 }
 
-// mustNotLive fails the row when the object is on the spoke.
-func (r *row) mustNotLive(manifest object) {
-	r.Helper()
-	live, err := r.live(manifest)
-	r.must(gone(live, err))
+// mustNotLive fails the test if the object exists on the spoke.
+func (f *fixture) mustNotLive(manifest object) {
+	f.Helper()
+	live, err := f.live(manifest)
+	f.must(gone(live, err))
 }
 
-// edit merges fields into an object on the spoke, as somebody other than the agent.
-func (r *row) edit(manifest object, fields map[string]any) {
-	r.Helper()
-	r.must(spoke.Patch(r.Context(), manifest.DeepCopy(), mergePatch(fields)))
+// edit merges fields into an object on the spoke, as another writer.
+func (f *fixture) edit(manifest object, fields map[string]any) {
+	f.Helper()
+	f.must(spoke.Patch(f.Context(), manifest.DeepCopy(), mergePatch(fields)))
 }
 
 // report merges fields into the status of an object on the spoke, as its controller would.
-func (r *row) report(manifest object, status map[string]any) {
-	r.Helper()
-	r.must(spoke.Status().Patch(r.Context(), manifest.DeepCopy(), mergePatch(map[string]any{"status": status})))
+func (f *fixture) report(manifest object, status map[string]any) {
+	f.Helper()
+	f.must(spoke.Status().Patch(f.Context(), manifest.DeepCopy(), mergePatch(map[string]any{"status": status})))
 }
 
 func mergePatch(fields map[string]any) client.Patch {
 	encoded, err := json.Marshal(fields)
 	if err != nil {
-		panic(err) // literals of the rows
+		panic(err) // test literals always encode
 	}
 	return client.RawPatch("application/merge-patch+json", encoded)
 }

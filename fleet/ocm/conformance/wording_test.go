@@ -17,46 +17,46 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-var update = flag.Bool("update", false, "rewrite testdata/status by what the agent under test says, which should be OCM's")
+var update = flag.Bool("update", false, "rewrite testdata/status from the agent under test, which should be OCM's")
 
 // TestWording compares whole statuses, word for word, with those that OCM's agent wrote.
 func TestWording(t *testing.T) {
-	for name, describe := range map[string]func(*row) manifestWork{
+	for name, describe := range map[string]func(*fixture) manifestWork{
 		"healthy":  healthyWork,
 		"failing":  failingWork,
 		"feedback": workWithBadFeedback,
 	} {
 		t.Run("wording of "+name, func(t *testing.T) {
-			r := unpolled(t)
-			w := describe(r)
-			w.name = r.namespace
-			r.create(w)
-			r.awaitWork(w.name, reportedOn)
-			r.fence()
-			r.matchesGolden(name, w.name)
+			f := unpolled(t)
+			w := describe(f)
+			w.name = f.namespace
+			f.create(w)
+			f.awaitWork(w.name, reportedOn)
+			f.fence()
+			f.matchesGolden(name, w.name)
 		})
 	}
 }
 
-func healthyWork(r *row) manifestWork {
-	gadget := r.gadget("gadget", map[string]any{"size": "small", "count": 3, "on": true})
+func healthyWork(f *fixture) manifestWork {
+	gadget := f.gadget("gadget", map[string]any{"size": "small", "count": 3, "on": true})
 	c := feedback(gadget, map[string]string{"size": ".spec.size"})
 	c.UpdateStrategy = serverSide(gadget, "work-agent-wheelwright", true).UpdateStrategy
-	return manifestWork{manifests: []object{gadget, r.configMap("cm", ""), r.gizmo()}, configs: []config{c}}
+	return manifestWork{manifests: []object{gadget, f.configMap("cm", ""), f.gizmo()}, configs: []config{c}}
 }
 
-func failingWork(r *row) manifestWork {
-	homeless := r.configMap("homeless", "")
-	homeless.SetNamespace(r.namespace + "-missing")
-	theirs := r.gadget("conflict", map[string]any{"size": "theirs"})
-	r.must(spoke.Patch(r.Context(), theirs, client.Apply, client.FieldOwner("other")))
-	ours := r.gadget("conflict", map[string]any{"size": "ours"})
-	absent := r.gadget("absent", nil)
+func failingWork(f *fixture) manifestWork {
+	misplaced := f.configMap("homeless", "")
+	misplaced.SetNamespace(f.namespace + "-missing")
+	theirs := f.gadget("conflict", map[string]any{"size": "theirs"})
+	f.must(spoke.Patch(f.Context(), theirs, client.Apply, client.FieldOwner("other")))
+	ours := f.gadget("conflict", map[string]any{"size": "ours"})
+	absent := f.gadget("absent", nil)
 	return manifestWork{
 		manifests: []object{
-			homeless, r.vault("vault"), ours, absent,
-			newObject("unknown.example.com/v1", "Unknown", r.namespace, "unknown", nil),
-			newObject("v1", "ConfigMap", r.namespace, "bad", map[string]any{"data": map[string]any{"not a key": "x"}}),
+			misplaced, f.vault("vault"), ours, absent,
+			newObject("unknown.example.com/v1", "Unknown", f.namespace, "unknown", nil),
+			newObject("v1", "ConfigMap", f.namespace, "bad", map[string]any{"data": map[string]any{"not a key": "x"}}),
 		},
 		configs: []config{
 			serverSide(ours, "", false),
@@ -65,8 +65,8 @@ func failingWork(r *row) manifestWork {
 	}
 }
 
-func workWithBadFeedback(r *row) manifestWork {
-	gadget := r.gadget("gadget", map[string]any{"size": "small", "list": []any{"a"}, "load": 1.5, "nothing": nil})
+func workWithBadFeedback(f *fixture) manifestWork {
+	gadget := f.gadget("gadget", map[string]any{"size": "small", "list": []any{"a"}, "load": 1.5, "nothing": nil})
 	c := feedback(gadget, nil)
 	c.FeedbackRules = []workv1.FeedbackRule{
 		{Type: workv1.JSONPathsType, JsonPaths: []workv1.JsonPath{
@@ -85,48 +85,48 @@ func workWithBadFeedback(r *row) manifestWork {
 	return manifestWork{manifests: []object{gadget}, configs: []config{c}}
 }
 
-// reportedOn wants every manifest to have been applied, or not, and looked at.
+// reportedOn checks that every manifest has an Available condition.
 func reportedOn(work *workv1.ManifestWork) error {
 	if len(work.Status.ResourceStatus.Manifests) == 0 {
 		return fmt.Errorf("nothing has been applied")
 	}
 	for _, manifest := range work.Status.ResourceStatus.Manifests {
 		if meta.FindStatusCondition(manifest.Conditions, "Available") == nil {
-			return fmt.Errorf("%s has not been looked at", manifest.ResourceMeta.Name)
+			return fmt.Errorf("%s has no Available condition", manifest.ResourceMeta.Name)
 		}
 	}
 	return nil
 }
 
 // matchesGolden compares the statuses of the work and of its record with the file of that name.
-func (r *row) matchesGolden(name, work string) {
-	r.Helper()
-	status := r.mustWork(work).Status
-	normalise(status.Conditions)
+func (f *fixture) matchesGolden(name, work string) {
+	f.Helper()
+	status := f.mustWork(work).Status
+	normalize(status.Conditions)
 	for i := range status.ResourceStatus.Manifests {
-		normalise(status.ResourceStatus.Manifests[i].Conditions)
+		normalize(status.ResourceStatus.Manifests[i].Conditions)
 	}
-	record := r.mustRecord(work).Status
+	record := f.mustRecord(work).Status
 	for i := range record.AppliedResources {
 		record.AppliedResources[i].UID = "uid"
 	}
 	got, err := yaml.Marshal(map[string]any{"work": status, "record": record})
-	r.must(err)
+	f.must(err)
 
 	path := filepath.Join("testdata", "status", name+".yaml")
 	if *update {
-		r.must(os.MkdirAll(filepath.Dir(path), 0o755))
-		r.must(os.WriteFile(path, got, 0o644))
+		f.must(os.MkdirAll(filepath.Dir(path), 0o755))
+		f.must(os.WriteFile(path, got, 0o644))
 	}
 	want, err := os.ReadFile(path)
-	r.must(err)
+	f.must(err)
 	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		r.Errorf("status (-OCM's +got):\n%s", diff)
+		f.Errorf("status (-OCM's +got):\n%s", diff)
 	}
 }
 
-// normalise takes out of conditions what differs from run to run.
-func normalise(conditions []metav1.Condition) {
+// normalize removes the parts of conditions that vary between runs.
+func normalize(conditions []metav1.Condition) {
 	slices.SortFunc(conditions, func(a, b metav1.Condition) int { return strings.Compare(a.Type, b.Type) })
 	for i := range conditions {
 		conditions[i].LastTransitionTime = metav1.Time{}
