@@ -1,6 +1,5 @@
-// Package mergepatch builds the JSON merge patches of the stand-ins. All are locked: they carry
-// the object's UID and resourceVersion, so that one fails with a conflict, and loses nothing,
-// when somebody else has written since the object was read.
+// Package mergepatch builds JSON merge patches for the OCM stand-ins. Each patch includes the object's UID and
+// resourceVersion, so it fails with a conflict after a concurrent write. Start with Status.
 package mergepatch
 
 import (
@@ -13,7 +12,7 @@ import (
 
 // Status returns the patch that turns one status of the object into another.
 func Status(object metav1.Object, before, after any) ([]byte, error) {
-	return between(object, map[string]any{"status": before}, map[string]any{
+	return diff(object, map[string]any{"status": before}, map[string]any{
 		"metadata": identity(object),
 		"status":   after,
 	})
@@ -24,12 +23,12 @@ func Status(object metav1.Object, before, after any) ([]byte, error) {
 func LabelsAndSpec(object metav1.Object, before any, changed metav1.Object, after any) ([]byte, error) {
 	metadata := identity(object)
 	metadata["labels"] = changed.GetLabels()
-	return between(object,
+	return diff(object,
 		map[string]any{"metadata": map[string]any{"labels": object.GetLabels()}, "spec": before},
 		map[string]any{"metadata": metadata, "spec": after})
 }
 
-func between(object metav1.Object, before, after map[string]any) ([]byte, error) {
+func diff(object metav1.Object, before, after map[string]any) ([]byte, error) {
 	beforeJSON, err := json.Marshal(before)
 	if err != nil {
 		return nil, fmt.Errorf("cannot encode %s: %w", object.GetName(), err)

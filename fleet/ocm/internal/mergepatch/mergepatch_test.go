@@ -10,7 +10,7 @@ import (
 func TestPatches(t *testing.T) {
 	object := &metav1.ObjectMeta{Name: "o", UID: "u", ResourceVersion: "7", Labels: map[string]string{"a": "1", "b": "2"}}
 	changed := &metav1.ObjectMeta{Labels: map[string]string{"b": "3", "c": "4"}}
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		patch func() ([]byte, error)
 		want  string
 	}{
@@ -36,11 +36,11 @@ func TestPatches(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, err := row.patch()
+			got, err := tc.patch()
 			if err != nil {
 				t.Fatal(err)
 			}
-			if diff := cmp.Diff(row.want, string(got)); diff != "" {
+			if diff := cmp.Diff(tc.want, string(got)); diff != "" {
 				t.Errorf("patch (-want +got):\n%s", diff)
 			}
 		})
