@@ -1,5 +1,3 @@
-// Package reconcile runs the control loops of the stand-ins: a queue of keys, ten workers, and
-// back-off after errors.
 package reconcile
 
 import (
@@ -12,15 +10,15 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// workers is how many keys of one loop are reconciled at once. OCM measured that ten keep the
-// queue of some hundred works short without a load on the API servers that would show.
+// workers is the concurrency of each loop. OCM measured that ten keep the queue short with a few hundred works, without
+// noticeable load on the API servers.
 const workers = 10
 
-// Func brings the object of the key to where it should be. It is called again after the
-// returned time, if that is not zero, and with growing back-off after an error.
-type Func func(ctx context.Context, key string) (again time.Duration, err error)
+// Func reconciles the object with the given key. It is requeued after the returned duration if that is not zero, and
+// with exponential backoff after an error.
+type Func func(ctx context.Context, key string) (requeueAfter time.Duration, err error)
 
-// Loop runs a Func over a queue of keys; no key is reconciled twice at a time.
+// Loop runs a Func over a queue of keys. A key is never reconciled concurrently.
 type Loop struct {
 	// Queue takes the keys to reconcile.
 	Queue workqueue.TypedRateLimitingInterface[string]
@@ -28,13 +26,13 @@ type Loop struct {
 	name string
 }
 
-// New makes a loop, which must be Run. Its back-off is that of all Kubernetes controllers.
+// New returns a loop with the default controller backoff. The caller must Run it.
 func New(name string) *Loop {
 	return newLoop(name, workqueue.DefaultTypedControllerRateLimiter[string]())
 }
 
-// NewPersistent makes a loop, which must be Run, that never waits longer than the cap to try
-// again. It is for keys that nothing but time will make succeed, as when a server is back.
+// NewPersistent is like New but caps the backoff. It is for errors that clear without an event, such as a server
+// outage.
 func NewPersistent(name string, backoffCap time.Duration) *Loop {
 	return newLoop(name, workqueue.NewTypedItemExponentialFailureRateLimiter[string](5*time.Millisecond, backoffCap))
 }
@@ -46,7 +44,7 @@ func newLoop(name string, backoff workqueue.TypedRateLimiter[string]) *Loop {
 	}
 }
 
-// Run works the queue until ctx ends and every reconcile in flight has returned.
+// Run processes the queue until ctx is canceled and all reconciles in flight have returned.
 func (l *Loop) Run(ctx context.Context, reconcile Func) {
 	stop := context.AfterFunc(ctx, l.Queue.ShutDown)
 	defer stop()
@@ -60,31 +58,31 @@ func (l *Loop) Run(ctx context.Context, reconcile Func) {
 	group.Wait()
 }
 
-// next reconciles one key and tells whether there may be more.
+// next reconciles one key, and returns false on shutdown.
 func (l *Loop) next(ctx context.Context, reconcile Func) bool {
 	key, closed := l.Queue.Get()
 	if closed {
 		return false
 	}
 	defer l.Queue.Done(key)
-	again, err := reconcile(ctx, key)
+	requeueAfter, err := reconcile(ctx, key)
 	switch {
 	case ctx.Err() != nil:
 		return false
 	case err != nil:
-		l.report(ctx, key, err)
+		l.logRetry(ctx, key, err)
 		l.Queue.AddRateLimited(key)
 	default:
 		l.Queue.Forget(key)
-		if again > 0 {
-			l.Queue.AddAfter(key, again)
+		if requeueAfter > 0 {
+			l.Queue.AddAfter(key, requeueAfter)
 		}
 	}
 	return true
 }
 
-// report logs why a key is tried again. Conflicts are the normal price of optimistic locking.
-func (l *Loop) report(ctx context.Context, key string, err error) {
+// logRetry logs why a key is tried again. Conflicts are the normal price of optimistic locking.
+func (l *Loop) logRetry(ctx context.Context, key string, err error) {
 	logger := klog.FromContext(ctx)
 	if apierrors.IsConflict(err) {
 		logger.V(2).Info("Trying again after a conflict", "loop", l.name, "key", key, "err", err)

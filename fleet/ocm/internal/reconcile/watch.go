@@ -5,10 +5,10 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// Keys are what to reconcile when the object has come, changed or gone.
+// Keys maps an added, updated or deleted object to the keys to reconcile.
 type Keys func(object metav1.Object) []string
 
-// Watch feeds the loop with the keys of whatever changes.
+// Watch enqueues the keys for each event of an informer.
 func (l *Loop) Watch(informer cache.SharedIndexInformer, keys Keys) error {
 	add := func(item any) {
 		if tombstone, ok := item.(cache.DeletedFinalStateUnknown); ok {
@@ -22,19 +22,19 @@ func (l *Loop) Watch(informer cache.SharedIndexInformer, keys Keys) error {
 	}
 	_, err := informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
 		AddFunc:    add,
-		UpdateFunc: func(_, now any) { add(now) },
+		UpdateFunc: func(_, updated any) { add(updated) },
 		DeleteFunc: add,
 	})
 	return err
 }
 
-// Name is the key of objects that are reconciled by their names.
+// Name maps an object to its name.
 func Name(object metav1.Object) []string { return []string{object.GetName()} }
 
-// Namespace is the key of objects that matter to a cluster, which has the name of their namespace.
+// Namespace maps an object to its namespace, which on a hub is the name of its cluster.
 func Namespace(object metav1.Object) []string { return []string{object.GetNamespace()} }
 
-// NamespacedName is the key of objects that are reconciled by their namespaces and names.
+// NamespacedName maps an object to namespace/name.
 func NamespacedName(object metav1.Object) []string {
 	return []string{cache.MetaObjectToName(object).String()}
 }
