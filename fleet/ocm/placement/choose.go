@@ -11,33 +11,33 @@ import (
 	clusterv1beta1 "open-cluster-management.io/api/cluster/v1beta1"
 )
 
-// choice is what a Placement comes to.
+// choice is the scheduling result of a Placement.
 type choice struct {
-	// clusters are the names of the chosen ones, sorted.
+	// clusters holds the sorted names of the selected clusters.
 	clusters []string
 	// missing is how many more the Placement asks for.
 	missing int
-	// recheck is when the first toleration ends that a choice rests on; 0 when none does.
+	// recheck is the time until the first relevant toleration expires, or 0.
 	recheck time.Duration
-	// misconfigured is what is wrong with the Placement, which then chooses nothing; empty when nothing is.
+	// misconfigured describes an invalid Placement, which selects nothing. It is empty otherwise.
 	misconfigured string
 }
 
-// choose picks from the clusters, which are sorted by name. Those that were chosen before go first.
-func choose(spec clusterv1beta1.PlacementSpec, clusters []*clusterv1.ManagedCluster, before sets.Set[string], now time.Time) choice {
+// choose selects from the clusters, which are sorted by name. It prefers previously selected ones.
+func choose(spec clusterv1beta1.PlacementSpec, clusters []*clusterv1.ManagedCluster, previous sets.Set[string], now time.Time) choice {
 	selectors, err := selectorsOf(spec.Predicates)
 	if err != nil {
 		return choice{misconfigured: "Predicate:" + err.Error()}
 	}
-	if wrong := wrongWith(spec.Tolerations); wrong != "" {
-		return choice{misconfigured: "TaintToleration:" + wrong}
+	if problem := validateTolerations(spec.Tolerations); problem != "" {
+		return choice{misconfigured: "TaintToleration:" + problem}
 	}
 	var result choice
 	for _, cluster := range clusters {
 		if !matches(cluster, selectors) {
 			continue
 		}
-		tolerated, left := tolerates(spec.Tolerations, cluster.Spec.Taints, before.Has(cluster.Name), now)
+		tolerated, left := tolerates(spec.Tolerations, cluster.Spec.Taints, previous.Has(cluster.Name), now)
 		if tolerated {
 			result.clusters = append(result.clusters, cluster.Name)
 			result.recheck = sooner(result.recheck, left)
@@ -45,7 +45,7 @@ func choose(spec clusterv1beta1.PlacementSpec, clusters []*clusterv1.ManagedClus
 	}
 	if spec.NumberOfClusters != nil {
 		wanted := max(int(*spec.NumberOfClusters), 0)
-		slices.SortStableFunc(result.clusters, func(x, y string) int { return newcomer(before, x) - newcomer(before, y) })
+		slices.SortStableFunc(result.clusters, func(x, y string) int { return rank(previous, x) - rank(previous, y) })
 		result.clusters = result.clusters[:min(wanted, len(result.clusters))]
 		result.missing = wanted - len(result.clusters)
 		slices.Sort(result.clusters)
@@ -53,9 +53,9 @@ func choose(spec clusterv1beta1.PlacementSpec, clusters []*clusterv1.ManagedClus
 	return result
 }
 
-// newcomer is 0 for a cluster that was chosen before and 1 for another one.
-func newcomer(before sets.Set[string], cluster string) int {
-	if before.Has(cluster) {
+// rank returns 0 for a previously selected cluster, and otherwise 1.
+func rank(previous sets.Set[string], cluster string) int {
+	if previous.Has(cluster) {
 		return 0
 	}
 	return 1
@@ -81,7 +81,7 @@ func selectorsOf(predicates []clusterv1beta1.ClusterPredicate) ([]selector, erro
 	return selectors, nil
 }
 
-// matches tells whether one of the predicates holds; without any, all clusters match.
+// matches reports whether any predicate matches. Without predicates, all clusters do.
 func matches(cluster *clusterv1.ManagedCluster, selectors []selector) bool {
 	claims := labels.Set{}
 	for _, claim := range cluster.Status.ClusterClaims {

@@ -30,7 +30,7 @@ func TestChoose(t *testing.T) {
 		spec       = clusterv1beta1.PlacementSpec
 		toleration = clusterv1beta1.Toleration
 	)
-	tolerating := func(one toleration) spec { return spec{Tolerations: []toleration{one}} }
+	tolerating := func(tol toleration) spec { return spec{Tolerations: []toleration{tol}} }
 	required := func(key string, operator metav1.LabelSelectorOperator, values ...string) (predicate clusterv1beta1.ClusterPredicate) {
 		predicate.RequiredClusterSelector.LabelSelector.MatchExpressions = []metav1.LabelSelectorRequirement{{Key: key, Operator: operator, Values: values}}
 		return predicate
@@ -39,7 +39,7 @@ func TestChoose(t *testing.T) {
 	claimed.RequiredClusterSelector.ClaimSelector.MatchExpressions = []metav1.LabelSelectorRequirement{{Key: "pools", Operator: "Exists"}}
 	two, six := ptr.To[int32](2), ptr.To[int32](6)
 
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		spec   spec
 		before []string
 		want   choice
@@ -52,11 +52,11 @@ func TestChoose(t *testing.T) {
 			want: choice{clusters: []string{"a", "b", "c", "poor"}}},
 		"predicates are alternatives": {spec: spec{Predicates: []clusterv1beta1.ClusterPredicate{required("env", "In", "dev"), claimed}},
 			want: choice{clusters: []string{"a", "b"}}},
-		"an operator that is not one": {spec: spec{Predicates: []clusterv1beta1.ClusterPredicate{required("env", "Is")}},
+		"invalid operator": {spec: spec{Predicates: []clusterv1beta1.ClusterPredicate{required("env", "Is")}},
 			want: choice{misconfigured: `Predicate:"Is" is not a valid label selector operator`}},
 		"the first by name": {spec: spec{NumberOfClusters: two},
 			want: choice{clusters: []string{"a", "b"}}},
-		"those that it has stay": {spec: spec{NumberOfClusters: two}, before: []string{"c"},
+		"keeps previous selection": {spec: spec{NumberOfClusters: two}, before: []string{"c"},
 			want: choice{clusters: []string{"a", "c"}}},
 		"too few": {spec: spec{NumberOfClusters: six},
 			want: choice{clusters: []string{"a", "b", "c", "poor"}, missing: 2}},
@@ -70,14 +70,14 @@ func TestChoose(t *testing.T) {
 			want: choice{clusters: []string{"a", "b", "c", "full", "poor"}}},
 		"tolerated for a while": {spec: tolerating(toleration{Key: "gone", Value: "v", TolerationSeconds: ptr.To[int64](15)}),
 			want: choice{clusters: []string{"a", "b", "c", "gone", "poor"}, recheck: 5 * time.Second}},
-		"tolerated for long enough": {spec: tolerating(toleration{Key: "gone", Value: "v", TolerationSeconds: ptr.To[int64](5)}),
+		"expired toleration": {spec: tolerating(toleration{Key: "gone", Value: "v", TolerationSeconds: ptr.To[int64](5)}),
 			want: choice{clusters: []string{"a", "b", "c", "poor"}}},
-		"a toleration of nothing": {spec: tolerating(toleration{}),
+		"empty toleration": {spec: tolerating(toleration{}),
 			want: choice{misconfigured: "TaintToleration:If the key is empty, operator must be Exists."}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := choose(row.spec, clusters, sets.New(row.before...), now)
-			if diff := cmp.Diff(row.want, got, cmp.AllowUnexported(choice{})); diff != "" {
+			got := choose(tc.spec, clusters, sets.New(tc.before...), now)
+			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(choice{})); diff != "" {
 				t.Errorf("choice (-want +got):\n%s", diff)
 			}
 		})

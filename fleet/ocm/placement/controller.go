@@ -18,10 +18,10 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/internal/reconcile"
 )
 
-// backoffCap is the longest wait after an error: a hub that is back is noticed soon.
+// backoffCap limits the retry delay, so that a recovered hub is noticed quickly.
 const backoffCap = 10 * time.Second
 
-// Controller decides for all Placements of a hub.
+// Controller schedules all Placements of a hub.
 type Controller struct {
 	hubClient clusterclient.Interface
 	informers clusterinformers.SharedInformerFactory
@@ -36,7 +36,7 @@ func New(hubConfig *rest.Config) (*Controller, error) {
 	return &Controller{hubClient: hubClient, informers: clusterinformers.NewSharedInformerFactory(hubClient, 0)}, nil
 }
 
-// Run decides until ctx ends. A Controller runs once.
+// Run reconciles until ctx is canceled. It must be called only once.
 func (c *Controller) Run(ctx context.Context) error {
 	loop := reconcile.NewPersistent("placements", backoffCap)
 	v1beta1, v1beta2 := c.informers.Cluster().V1beta1(), c.informers.Cluster().V1beta2()
@@ -46,9 +46,9 @@ func (c *Controller) Run(ctx context.Context) error {
 	}{
 		{v1beta1.Placements().Informer(), reconcile.NamespacedName},
 		{v1beta1.PlacementDecisions().Informer(), placementOf},
-		{c.informers.Cluster().V1().ManagedClusters().Informer(), c.all},
-		{v1beta2.ManagedClusterSets().Informer(), c.all},
-		{v1beta2.ManagedClusterSetBindings().Informer(), c.all},
+		{c.informers.Cluster().V1().ManagedClusters().Informer(), c.allPlacements},
+		{v1beta2.ManagedClusterSets().Informer(), c.allPlacements},
+		{v1beta2.ManagedClusterSetBindings().Informer(), c.allPlacements},
 	} {
 		if err := loop.Watch(source.informer, source.keys); err != nil {
 			return fmt.Errorf("cannot watch the hub's placements: %w", err)
@@ -67,12 +67,12 @@ func placementOf(decision metav1.Object) []string {
 	return []string{cache.NewObjectName(decision.GetNamespace(), decision.GetLabels()[clusterv1beta1.PlacementLabel]).String()}
 }
 
-// all are the keys of all Placements: a cluster, a set or a binding may matter to any.
-func (c *Controller) all(metav1.Object) []string {
+// allPlacements returns the keys of all Placements, because a cluster, set or binding can affect any of them.
+func (c *Controller) allPlacements(metav1.Object) []string {
 	return c.informers.Cluster().V1beta1().Placements().Informer().GetStore().ListKeys()
 }
 
-// sync is the reconcile of one Placement.
+// sync reconciles one Placement.
 func (c *Controller) sync(ctx context.Context, key string) (time.Duration, error) {
 	namespace, name, err := cache.SplitMetaNamespaceKey(key)
 	if err != nil {

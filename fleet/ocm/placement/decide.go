@@ -18,7 +18,7 @@ import (
 // maxDecisions is how many clusters one PlacementDecision names at most.
 const maxDecisions = 100
 
-// decided are the clusters that the decisions name.
+// decided returns the clusters that the decisions list.
 func decided(decisions []*clusterv1beta1.PlacementDecision) sets.Set[string] {
 	clusters := sets.New[string]()
 	for _, decision := range decisions {
@@ -29,7 +29,8 @@ func decided(decisions []*clusterv1beta1.PlacementDecision) sets.Set[string] {
 	return clusters
 }
 
-// decide makes the Placement's decisions name these clusters, and returns the names of the decisions. There is always one.
+// decide writes the clusters to the Placement's decisions, and returns the decisions' names. There is always at least
+// one.
 func (c *Controller) decide(
 	ctx context.Context, placement *clusterv1beta1.Placement, existing []*clusterv1beta1.PlacementDecision, clusters []string,
 ) ([]string, error) {
@@ -37,8 +38,8 @@ func (c *Controller) decide(
 	for i := 0; i == 0 || i*maxDecisions < len(clusters); i++ {
 		name := fmt.Sprintf("%s-decision-%d", placement.Name, i+1)
 		names = append(names, name)
-		some := clusters[i*maxDecisions : min((i+1)*maxDecisions, len(clusters))]
-		if err := c.write(ctx, placement, name, some); err != nil {
+		batch := clusters[i*maxDecisions : min((i+1)*maxDecisions, len(clusters))]
+		if err := c.write(ctx, placement, name, batch); err != nil {
 			return nil, err
 		}
 	}
@@ -54,7 +55,7 @@ func (c *Controller) decide(
 	return names, nil
 }
 
-// write makes one decision name these clusters.
+// write creates or updates one decision.
 func (c *Controller) write(ctx context.Context, placement *clusterv1beta1.Placement, name string, clusters []string) error {
 	hubClient := c.hubClient.ClusterV1beta1().PlacementDecisions(placement.Namespace)
 	decision, err := c.informers.Cluster().V1beta1().PlacementDecisions().Lister().PlacementDecisions(placement.Namespace).Get(name)

@@ -1,7 +1,7 @@
-// Package placement stands in for Open Cluster Management's placement controller: it turns each Placement into
-// PlacementDecisions, and keeps them true while clusters come, go, and turn unreachable.
+// Package placement emulates Open Cluster Management's placement controller. It turns each Placement into
+// PlacementDecisions, and updates them as clusters join, leave or become unreachable. Start with Controller.sync.
 //
-// Left out is what Wheelwright never uses: prioritizers, spread constraints, decision groups and CEL selectors. Where more
-// clusters match than a Placement asks for, those that it has already stay, and the others follow by name; OCM would also
-// prefer clusters that few Placements have.
+// It omits features that Wheelwright does not use: prioritizers, spread constraints, decision groups and CEL selectors.
+// If more clusters match than requested, it keeps the current ones and picks the rest by name, whereas OCM also prefers
+// clusters with few Placements.
 package placement

@@ -11,13 +11,13 @@ import (
 	clustersets "open-cluster-management.io/sdk-go/pkg/apis/cluster/v1beta2"
 )
 
-// eligible is what a Placement may choose from.
+// eligible holds the candidates of a Placement.
 type eligible struct {
 	// bindings is how many existing ManagedClusterSets are bound to its namespace.
 	bindings int
-	// sets are the names of those that it admits.
+	// sets holds the names of the bound sets that the Placement allows.
 	sets []string
-	// clusters are their members, by name.
+	// clusters holds their members, sorted by name.
 	clusters []*clusterv1.ManagedCluster
 }
 

@@ -23,7 +23,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-// The one control plane of this package, which is the hub and all of its clusters at once.
+// One control plane serves as both the hub and all of its clusters.
 var (
 	hubConfig *rest.Config
 	hubClient clusterclient.Interface
@@ -38,7 +38,7 @@ func TestMain(m *testing.M) {
 	}, testplane.HubCRDs, testplane.SpokeCRDs))
 }
 
-// A Placement's life, on a hub whose clusters registration looks after.
+// TestPlacement follows the lifecycle of a Placement, with the registration controllers running.
 func TestPlacement(t *testing.T) {
 	clusters, err := registration.NewHub(hubConfig)
 	testkit.Must(t, err)
@@ -68,8 +68,8 @@ func TestPlacement(t *testing.T) {
 	await(t, "all", "AllManagedClusterSetsEmpty")
 }
 
-// One PlacementDecision names 100 clusters at most, and none is left over when there are fewer again.
-func TestManyClustersNeedManyDecisions(t *testing.T) {
+// A PlacementDecision lists at most 100 clusters, and surplus decisions are deleted.
+func TestDecisionsAreSplit(t *testing.T) {
 	startPlacements(t)
 	var want []string
 	for i := range maxDecisions + 1 {
@@ -106,7 +106,7 @@ func bind(t *testing.T, set string) {
 	testkit.Must(t, err)
 }
 
-// place makes a Placement for all clusters of a set.
+// place creates a Placement for all clusters of a set.
 func place(t *testing.T, name, set string) {
 	t.Helper()
 	_, err := hubClient.ClusterV1beta1().Placements("default").Create(t.Context(), &clusterv1beta1.Placement{
@@ -115,7 +115,7 @@ func place(t *testing.T, name, set string) {
 	testkit.Must(t, err)
 }
 
-// await waits until the Placement is satisfied, or not, for this reason, and its decisions name these clusters.
+// await waits until the Placement's Satisfied condition has this reason, and its decisions list these clusters.
 func await(t *testing.T, name, reason string, want ...[]string) {
 	t.Helper()
 	testkit.Retry(t, time.Minute, func(ctx context.Context) error { return check(ctx, name, reason, want) })

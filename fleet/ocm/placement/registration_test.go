@@ -18,7 +18,7 @@ import (
 
 const member = "member"
 
-// A cluster's life in package registration, whose test is here to share the control plane.
+// TestRegistration covers a cluster's lifecycle in package registration. It lives here to share the control plane.
 func TestRegistration(t *testing.T) {
 	clusters, err := registration.NewHub(hubConfig)
 	testkit.Must(t, err)
@@ -26,9 +26,9 @@ func TestRegistration(t *testing.T) {
 
 	cluster := registration.Cluster{Name: member, Labels: map[string]string{"region": "eu"}, LeaseDuration: time.Second}
 	testkit.Must(t, registration.Join(t.Context(), hubConfig, cluster))
-	awaitCluster(t, func(c *clusterv1.ManagedCluster) error { // accepted, though nobody has seen it
+	awaitCluster(t, func(c *clusterv1.ManagedCluster) error { // accepted before its agent runs
 		return errors.Join(
-			is(c, clusterv1.ManagedClusterConditionHubAccepted, metav1.ConditionTrue),
+			hasCondition(c, clusterv1.ManagedClusterConditionHubAccepted, metav1.ConditionTrue),
 			equal("clusterset", c.Labels["cluster.open-cluster-management.io/clusterset"], "default"),
 			equal("region", c.Labels["region"], "eu"),
 			equal("taints", fmt.Sprint(len(c.Spec.Taints)), "1"))
@@ -46,8 +46,8 @@ func TestRegistration(t *testing.T) {
 	testkit.Must(t, err)
 	awaitCluster(t, func(c *clusterv1.ManagedCluster) error {
 		return errors.Join(
-			is(c, clusterv1.ManagedClusterConditionJoined, metav1.ConditionTrue),
-			is(c, clusterv1.ManagedClusterConditionAvailable, metav1.ConditionTrue),
+			hasCondition(c, clusterv1.ManagedClusterConditionJoined, metav1.ConditionTrue),
+			hasCondition(c, clusterv1.ManagedClusterConditionAvailable, metav1.ConditionTrue),
 			equal("version", c.Status.Version.Kubernetes[:3], "v1."),
 			equal("claims", fmt.Sprint(c.Status.ClusterClaims), "[{pools a,b}]"),
 			equal("taints", fmt.Sprint(c.Spec.Taints), "[]"))
@@ -56,7 +56,7 @@ func TestRegistration(t *testing.T) {
 	stop()
 	awaitCluster(t, func(c *clusterv1.ManagedCluster) error { // unknown without renewals
 		return errors.Join(
-			is(c, clusterv1.ManagedClusterConditionAvailable, metav1.ConditionUnknown),
+			hasCondition(c, clusterv1.ManagedClusterConditionAvailable, metav1.ConditionUnknown),
 			equal("taints", fmt.Sprint(len(c.Spec.Taints)), "1"))
 	})
 	runAgent(t)
@@ -92,7 +92,7 @@ func awaitSet(t *testing.T, name string) {
 	})
 }
 
-func is(cluster *clusterv1.ManagedCluster, kind string, want metav1.ConditionStatus) error {
+func hasCondition(cluster *clusterv1.ManagedCluster, kind string, want metav1.ConditionStatus) error {
 	if !meta.IsStatusConditionPresentAndEqual(cluster.Status.Conditions, kind, want) {
 		return fmt.Errorf("condition %s is not %s: %+v", kind, want, cluster.Status.Conditions)
 	}

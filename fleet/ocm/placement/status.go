@@ -14,14 +14,14 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/internal/mergepatch"
 )
 
-// setStatus says what the Placement has come to, and in which decisions.
-func (c *Controller) setStatus(ctx context.Context, placement *clusterv1beta1.Placement, decisions []string, from eligible, result choice) error {
+// setStatus records the scheduling result and its decisions in the Placement's status.
+func (c *Controller) setStatus(ctx context.Context, placement *clusterv1beta1.Placement, decisions []string, candidates eligible, result choice) error {
 	status := *placement.Status.DeepCopy()
 	count := int32(len(result.clusters))
 	status.NumberOfSelectedClusters = count
 	status.DecisionGroups = []clusterv1beta1.DecisionGroupStatus{{Decisions: decisions, ClustersCount: count}}
 	meta.SetStatusCondition(&status.Conditions, misconfigured(result.misconfigured))
-	meta.SetStatusCondition(&status.Conditions, satisfied(placement.Spec.ClusterSets, from, result))
+	meta.SetStatusCondition(&status.Conditions, satisfied(placement.Spec.ClusterSets, candidates, result))
 	if equality.Semantic.DeepEqual(placement.Status, status) {
 		return nil
 	}
@@ -34,31 +34,31 @@ func (c *Controller) setStatus(ctx context.Context, placement *clusterv1beta1.Pl
 	return err
 }
 
-func misconfigured(wrong string) metav1.Condition {
+func misconfigured(problem string) metav1.Condition {
 	condition := metav1.Condition{
 		Type:    clusterv1beta1.PlacementConditionMisconfigured,
 		Status:  metav1.ConditionFalse,
 		Reason:  "Succeedconfigured",
 		Message: "Placement configurations check pass",
 	}
-	if wrong != "" {
-		condition.Status, condition.Reason, condition.Message = metav1.ConditionTrue, "Misconfigured", wrong
+	if problem != "" {
+		condition.Status, condition.Reason, condition.Message = metav1.ConditionTrue, "Misconfigured", problem
 	}
 	return condition
 }
 
-func satisfied(wanted []string, from eligible, result choice) metav1.Condition {
+func satisfied(wanted []string, candidates eligible, result choice) metav1.Condition {
 	condition := metav1.Condition{Type: clusterv1beta1.PlacementConditionSatisfied, Status: metav1.ConditionFalse}
 	switch {
-	case from.bindings == 0:
+	case candidates.bindings == 0:
 		condition.Reason = "NoManagedClusterSetBindings"
 		condition.Message = "No valid ManagedClusterSetBindings found in placement namespace"
-	case len(from.sets) == 0:
+	case len(candidates.sets) == 0:
 		condition.Reason = "NoIntersection"
 		condition.Message = fmt.Sprintf("None of ManagedClusterSets [%s] is bound to placement namespace", strings.Join(wanted, ","))
-	case len(from.clusters) == 0:
+	case len(candidates.clusters) == 0:
 		condition.Reason = "AllManagedClusterSetsEmpty"
-		condition.Message = fmt.Sprintf("All ManagedClusterSets [%s] have no member ManagedCluster", strings.Join(from.sets, ","))
+		condition.Message = fmt.Sprintf("All ManagedClusterSets [%s] have no member ManagedCluster", strings.Join(candidates.sets, ","))
 	case len(result.clusters) == 0:
 		condition.Reason = "NoManagedClusterMatched"
 		condition.Message = "No ManagedCluster matches any of the cluster predicate"

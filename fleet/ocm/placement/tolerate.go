@@ -7,8 +7,8 @@ import (
 	clusterv1beta1 "open-cluster-management.io/api/cluster/v1beta1"
 )
 
-// wrongWith says, in OCM's words, what is wrong with tolerations that it does not accept.
-func wrongWith(tolerations []clusterv1beta1.Toleration) string {
+// validateTolerations returns OCM's message for invalid tolerations, or "".
+func validateTolerations(tolerations []clusterv1beta1.Toleration) string {
 	for _, toleration := range tolerations {
 		switch exists := toleration.Operator == clusterv1beta1.TolerationOpExists; {
 		case toleration.Key == "" && !exists:
@@ -20,12 +20,12 @@ func wrongWith(tolerations []clusterv1beta1.Toleration) string {
 	return ""
 }
 
-// tolerates tells whether a cluster with these taints may be chosen, or stay so if it was chosen before, and for how long;
-// 0 is for ever.
-func tolerates(tolerations []clusterv1beta1.Toleration, taints []clusterv1.Taint, before bool, now time.Time) (bool, time.Duration) {
+// tolerates reports whether a cluster with these taints may be selected, or stay selected, and for how long. Zero means
+// indefinitely.
+func tolerates(tolerations []clusterv1beta1.Toleration, taints []clusterv1.Taint, wasSelected bool, now time.Time) (bool, time.Duration) {
 	var left time.Duration
 	for _, taint := range taints {
-		if taint.Effect == clusterv1.TaintEffectPreferNoSelect || taint.Effect == clusterv1.TaintEffectNoSelectIfNew && before {
+		if taint.Effect == clusterv1.TaintEffectPreferNoSelect || taint.Effect == clusterv1.TaintEffectNoSelectIfNew && wasSelected {
 			continue
 		}
 		tolerated := false
@@ -43,7 +43,7 @@ func tolerates(tolerations []clusterv1beta1.Toleration, taints []clusterv1.Taint
 	return true, left
 }
 
-// tolerate tells the same of one toleration and one taint.
+// tolerate is like tolerates for one toleration and one taint.
 func tolerate(toleration clusterv1beta1.Toleration, taint clusterv1.Taint, now time.Time) (bool, time.Duration) {
 	if toleration.Effect != "" && toleration.Effect != taint.Effect || toleration.Key != "" && toleration.Key != taint.Key {
 		return false, 0
@@ -58,7 +58,7 @@ func tolerate(toleration clusterv1beta1.Toleration, taint clusterv1.Taint, now t
 	return left > 0, max(left, 0)
 }
 
-// sooner is the shorter of two waits, of which 0 is none.
+// sooner returns the shorter of two durations, treating 0 as infinite.
 func sooner(x, y time.Duration) time.Duration {
 	if x == 0 || y == 0 {
 		return max(x, y)
