@@ -1,5 +1,5 @@
-// Package rbac gives work agents the identities and rights that Open Cluster Management gives
-// them, so that what is forbidden there is forbidden in a fleet too.
+// Package rbac grants work agents the same identities and permissions as Open Cluster Management, so that a local fleet
+// forbids the same requests. Start with InstallHub and InstallSpoke.
 package rbac
 
 import (
@@ -33,27 +33,26 @@ var (
 	hubManifests string
 )
 
-// InstallSpoke creates, or puts right, the work agent's identity and rights on a managed cluster.
+// InstallSpoke applies the work agent's ServiceAccount and permissions to a managed cluster.
 func InstallSpoke(ctx context.Context, spokeConfig *rest.Config) error {
 	if err := apply.Stream(ctx, spokeConfig, bytes.NewReader(spokeManifests)); err != nil {
-		return fmt.Errorf("cannot give the work agent its rights on the cluster: %w", err)
+		return fmt.Errorf("cannot grant the work agent its permissions on the cluster: %w", err)
 	}
 	return nil
 }
 
-// InstallHub creates, or puts right, the identity and rights on the hub of one cluster's work
-// agent, and the cluster's namespace.
+// InstallHub applies a cluster's namespace, and its work agent's ServiceAccount and permissions, to the hub.
 func InstallHub(ctx context.Context, hubConfig *rest.Config, cluster string) error {
 	parsed, err := template.New("hub").Parse(hubManifests)
 	if err != nil {
-		return fmt.Errorf("cannot parse the manifests of a work agent's rights on the hub: %w", err)
+		return fmt.Errorf("cannot parse the manifests of a work agent's permissions on the hub: %w", err)
 	}
 	var manifests bytes.Buffer
 	if err := parsed.Execute(&manifests, struct{ Cluster string }{cluster}); err != nil {
-		return fmt.Errorf("cannot fill in the work agent's rights for cluster %s: %w", cluster, err)
+		return fmt.Errorf("cannot fill in the work agent's permissions for cluster %s: %w", cluster, err)
 	}
 	if err := apply.Stream(ctx, hubConfig, &manifests); err != nil {
-		return fmt.Errorf("cannot give the work agent of cluster %s its rights on the hub: %w", cluster, err)
+		return fmt.Errorf("cannot grant the work agent of cluster %s its permissions on the hub: %w", cluster, err)
 	}
 	return nil
 }
