@@ -37,12 +37,11 @@ type AgentOptions struct {
 	HubConfig   *rest.Config
 	SpokeConfig *rest.Config
 	ClusterName string
-	// CheckInterval is how often the cluster's API server is asked for its health. Default 10
-	// seconds.
+	// CheckInterval is how often the cluster's API server is probed. It defaults to 10 seconds.
 	CheckInterval time.Duration
 }
 
-// Agent keeps the hub's picture of one cluster: that it is alive, its version and its claims.
+// Agent reports one cluster's availability, version and claims to the hub.
 type Agent struct {
 	options     AgentOptions
 	hubClient   clusterclient.Interface
@@ -77,21 +76,21 @@ func NewAgent(options AgentOptions) (*Agent, error) {
 	}, nil
 }
 
-// Run reports until ctx ends; then the hub hears nothing more, as when the agent dies.
+// Run reports until ctx is canceled. To the hub, that looks like a crash.
 func (a *Agent) Run(ctx context.Context) error {
 	status := reconcile.NewPersistent("registration-status", backoffCap)
 	lease := reconcile.NewPersistent("registration-lease", backoffCap)
-	itself := func(metav1.Object) []string { return []string{a.options.ClusterName} }
+	clusterKey := func(metav1.Object) []string { return []string{a.options.ClusterName} }
 	claims := clusterinformers.NewSharedInformerFactory(a.spokeClient, 0).Cluster().V1alpha1().ClusterClaims()
-	if err := status.Watch(claims.Informer(), itself); err != nil {
+	if err := status.Watch(claims.Informer(), clusterKey); err != nil {
 		return fmt.Errorf("cannot watch the claims of cluster %s: %w", a.options.ClusterName, err)
 	}
-	// The hub's word that it accepts the cluster is waited for, not asked for.
+	// Watch for the hub's acceptance instead of polling.
 	accepted := clusterinformers.NewSharedInformerFactoryWithOptions(a.hubClient, 0,
 		clusterinformers.WithTweakListOptions(func(options *metav1.ListOptions) {
 			options.FieldSelector = fields.OneTermEqualSelector("metadata.name", a.options.ClusterName).String()
 		})).Cluster().V1().ManagedClusters().Informer()
-	if err := status.Watch(accepted, itself); err != nil {
+	if err := status.Watch(accepted, clusterKey); err != nil {
 		return fmt.Errorf("cannot watch cluster %s on the hub: %w", a.options.ClusterName, err)
 	}
 	group, ctx := errgroup.WithContext(ctx)
@@ -109,7 +108,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// report brings the hub's picture up to date.
+// report updates the ManagedCluster's status.
 func (a *Agent) report(ctx context.Context, name string, claims claiminformer.ClusterClaimInformer) error {
 	hubClient := a.hubClient.ClusterV1().ManagedClusters()
 	cluster, err := hubClient.Get(ctx, name, metav1.GetOptions{})
@@ -154,7 +153,7 @@ func (a *Agent) describe(status *clusterv1.ManagedClusterStatus, informer claimi
 	status.Version = clusterv1.ManagedClusterVersion{Kubernetes: version.String()}
 
 	if !informer.Informer().HasSynced() {
-		return nil // claims that are not known yet have not gone
+		return nil // keep the reported claims until the cache has synced
 	}
 	claims, err := informer.Lister().List(labels.Everything())
 	if err != nil {
@@ -171,7 +170,7 @@ func (a *Agent) describe(status *clusterv1.ManagedClusterStatus, informer claimi
 	return nil
 }
 
-// renew renews the lease that the hub has made for the cluster.
+// renew renews the cluster's lease on the hub.
 func (a *Agent) renew(ctx context.Context, name string) (time.Duration, error) {
 	cluster, err := a.hubClient.ClusterV1().ManagedClusters().Get(ctx, name, metav1.GetOptions{})
 	if err != nil {
@@ -181,7 +180,7 @@ func (a *Agent) renew(ctx context.Context, name string) (time.Duration, error) {
 	lease, err := leases.Get(ctx, leaseName, metav1.GetOptions{})
 	switch {
 	case apierrors.IsNotFound(err):
-		// The hub makes it too; whoever comes second finds it fresh.
+		// The hub creates it too. If it wins the race, the lease is already fresh.
 		_, err = leases.Create(ctx, newLease(name), metav1.CreateOptions{})
 		if apierrors.IsAlreadyExists(err) {
 			err = nil

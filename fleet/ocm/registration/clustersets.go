@@ -22,7 +22,7 @@ var builtInSets = map[string]clusterv1beta2.ManagedClusterSelector{
 	GlobalSet:  {SelectorType: clusterv1beta2.LabelSelector, LabelSelector: &metav1.LabelSelector{}},
 }
 
-// syncSet makes a built-in set again when it is missing.
+// syncSet recreates a missing built-in set.
 func (h *Hub) syncSet(ctx context.Context, name string) (time.Duration, error) {
 	selector, builtIn := builtInSets[name]
 	if !builtIn {

@@ -16,7 +16,7 @@ const leaseName = "managed-cluster-lease"
 // graceFactor is how many lease durations may pass without a renewal.
 const graceFactor = 5
 
-// remaining is how long the lease of the cluster is still good for; negative when it has expired.
+// remaining returns the time until the cluster's lease expires. It is negative after expiry.
 func remaining(cluster *clusterv1.ManagedCluster, lease *coordinationv1.Lease, now time.Time) time.Duration {
 	duration := time.Duration(cluster.Spec.LeaseDurationSeconds) * time.Second
 	if duration == 0 {
@@ -46,7 +46,7 @@ func joined() metav1.Condition {
 	}
 }
 
-// available says what asking the cluster's API server for its health means.
+// available converts the result of the API server's health probe to a condition.
 func available(err error) metav1.Condition {
 	condition := metav1.Condition{
 		Type:    clusterv1.ManagedClusterConditionAvailable,
@@ -71,22 +71,22 @@ func leaseExpired() metav1.Condition {
 	}
 }
 
-// withTaints returns the cluster's taints with the one that its availability calls for, and
-// without the one that it does not. Placements go by them.
+// withTaints adds or removes the unreachable and unavailable taints to match the cluster's availability. Placements
+// rely on them.
 func withTaints(taints []clusterv1.Taint, conditions []metav1.Condition, now time.Time) []clusterv1.Taint {
-	var due string
+	var desired string
 	switch condition := meta.FindStatusCondition(conditions, clusterv1.ManagedClusterConditionAvailable); {
 	case condition == nil || condition.Status == metav1.ConditionUnknown:
-		due = clusterv1.ManagedClusterTaintUnreachable
+		desired = clusterv1.ManagedClusterTaintUnreachable
 	case condition.Status == metav1.ConditionFalse:
-		due = clusterv1.ManagedClusterTaintUnavailable
+		desired = clusterv1.ManagedClusterTaintUnavailable
 	}
 	kept := slices.DeleteFunc(slices.Clone(taints), func(taint clusterv1.Taint) bool {
-		ours := taint.Key == clusterv1.ManagedClusterTaintUnreachable || taint.Key == clusterv1.ManagedClusterTaintUnavailable
-		return ours && taint.Key != due
+		managed := taint.Key == clusterv1.ManagedClusterTaintUnreachable || taint.Key == clusterv1.ManagedClusterTaintUnavailable
+		return managed && taint.Key != desired
 	})
-	if due == "" || slices.ContainsFunc(kept, func(taint clusterv1.Taint) bool { return taint.Key == due }) {
+	if desired == "" || slices.ContainsFunc(kept, func(taint clusterv1.Taint) bool { return taint.Key == desired }) {
 		return kept
 	}
-	return append(kept, clusterv1.Taint{Key: due, Effect: clusterv1.TaintEffectNoSelect, TimeAdded: metav1.NewTime(now)})
+	return append(kept, clusterv1.Taint{Key: desired, Effect: clusterv1.TaintEffectNoSelect, TimeAdded: metav1.NewTime(now)})
 }

@@ -13,7 +13,7 @@ import (
 func TestRemaining(t *testing.T) {
 	now := time.Now()
 	ago := func(d time.Duration) *metav1.MicroTime { return &metav1.MicroTime{Time: now.Add(-d)} }
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		seconds int32
 		renewed *metav1.MicroTime
 		want    time.Duration
@@ -25,10 +25,10 @@ func TestRemaining(t *testing.T) {
 		"never renewed":    {60, nil, -time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {
-			cluster := &clusterv1.ManagedCluster{Spec: clusterv1.ManagedClusterSpec{LeaseDurationSeconds: row.seconds}}
-			lease := &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{RenewTime: row.renewed}}
-			if got := remaining(cluster, lease, now); got != row.want {
-				t.Errorf("remaining %v, want %v", got, row.want)
+			cluster := &clusterv1.ManagedCluster{Spec: clusterv1.ManagedClusterSpec{LeaseDurationSeconds: tc.seconds}}
+			lease := &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{RenewTime: tc.renewed}}
+			if got := remaining(cluster, lease, now); got != tc.want {
+				t.Errorf("remaining %v, want %v", got, tc.want)
 			}
 		})
 	}
@@ -41,24 +41,24 @@ func TestWithTaints(t *testing.T) {
 		return clusterv1.Taint{Key: key, Effect: clusterv1.TaintEffectNoSelect, TimeAdded: now}
 	}
 	unreachable, unavailable := taint(clusterv1.ManagedClusterTaintUnreachable), taint(clusterv1.ManagedClusterTaintUnavailable)
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		taints []clusterv1.Taint
 		status metav1.ConditionStatus // "": no condition
 		want   []clusterv1.Taint
 	}{
-		"never seen":             {[]clusterv1.Taint{foreign}, "", []clusterv1.Taint{foreign, unreachable}},
-		"lease expired":          {nil, "Unknown", []clusterv1.Taint{unreachable}},
-		"API server down":        {[]clusterv1.Taint{unreachable}, "False", []clusterv1.Taint{unavailable}},
-		"back":                   {[]clusterv1.Taint{unreachable, foreign}, "True", []clusterv1.Taint{foreign}},
-		"unreachable for long":   {[]clusterv1.Taint{unreachable}, "Unknown", []clusterv1.Taint{unreachable}},
-		"available as it should": {[]clusterv1.Taint{foreign}, "True", []clusterv1.Taint{foreign}},
+		"never seen":        {[]clusterv1.Taint{foreign}, "", []clusterv1.Taint{foreign, unreachable}},
+		"lease expired":     {nil, "Unknown", []clusterv1.Taint{unreachable}},
+		"API server down":   {[]clusterv1.Taint{unreachable}, "False", []clusterv1.Taint{unavailable}},
+		"recovered":         {[]clusterv1.Taint{unreachable, foreign}, "True", []clusterv1.Taint{foreign}},
+		"still unreachable": {[]clusterv1.Taint{unreachable}, "Unknown", []clusterv1.Taint{unreachable}},
+		"still available":   {[]clusterv1.Taint{foreign}, "True", []clusterv1.Taint{foreign}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var conditions []metav1.Condition
-			if row.status != "" {
-				conditions = []metav1.Condition{{Type: clusterv1.ManagedClusterConditionAvailable, Status: row.status}}
+			if tc.status != "" {
+				conditions = []metav1.Condition{{Type: clusterv1.ManagedClusterConditionAvailable, Status: tc.status}}
 			}
-			if diff := cmp.Diff(row.want, withTaints(row.taints, conditions, now.Time)); diff != "" {
+			if diff := cmp.Diff(tc.want, withTaints(tc.taints, conditions, now.Time)); diff != "" {
 				t.Errorf("taints (-want +got):\n%s", diff)
 			}
 		})

@@ -1,7 +1,6 @@
-// Package registration stands in for the parts of Open Cluster Management's registration that
-// matter to what runs on a hub: clusters that join, stay available while somebody renews their
-// lease, and turn unknown when nobody does.
+// Package registration emulates the parts of Open Cluster Management's registration that hub controllers observe:
+// clusters join, stay available while their lease is renewed, and become Unknown when it expires.
 //
-// Hub is the half on the hub, for all clusters; Agent is the half of one cluster. Certificates
-// and their approval are left out: whoever starts an agent gives it its rights.
+// Start with Join. Hub runs on the hub for all clusters, and Agent runs for one cluster. Certificates and their
+// approval are omitted: the caller supplies the agent's credentials.
 package registration

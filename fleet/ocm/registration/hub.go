@@ -31,10 +31,10 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/internal/reconcile"
 )
 
-// backoffCap is the longest wait after an error: a hub or a cluster that is back is noticed soon.
+// backoffCap limits the retry delay, so that a recovered hub or cluster is noticed quickly.
 const backoffCap = 10 * time.Second
 
-// Hub looks after the ManagedClusters of a hub: their namespaces, sets, leases and availability.
+// Hub reconciles the ManagedClusters of a hub: their namespaces, sets, leases and availability.
 type Hub struct {
 	clusterClient clusterclient.Interface
 	kubeClient    kubernetes.Interface
@@ -42,7 +42,7 @@ type Hub struct {
 	leases        coordinationlister.LeaseLister
 }
 
-// NewHub prepares the hub's half. It does not contact the hub.
+// NewHub returns the hub-side controllers. It does not contact the hub.
 func NewHub(config *rest.Config) (*Hub, error) {
 	clusterClient, err := clusterclient.NewForConfig(config)
 	if err != nil {
@@ -55,7 +55,7 @@ func NewHub(config *rest.Config) (*Hub, error) {
 	return &Hub{clusterClient: clusterClient, kubeClient: kubeClient}, nil
 }
 
-// Run sets and repairs until ctx ends.
+// Run reconciles until ctx is canceled.
 func (h *Hub) Run(ctx context.Context) error {
 	clusters := clusterinformers.NewSharedInformerFactory(h.clusterClient, 0)
 	leases := informers.NewSharedInformerFactoryWithOptions(h.kubeClient, 0,
@@ -96,7 +96,7 @@ func (h *Hub) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// syncCluster is the reconcile of one ManagedCluster.
+// syncCluster reconciles one ManagedCluster.
 func (h *Hub) syncCluster(ctx context.Context, name string) (time.Duration, error) {
 	cluster, err := h.clusters.Get(name)
 	if err != nil {
@@ -117,7 +117,7 @@ func (h *Hub) syncCluster(ctx context.Context, name string) (time.Duration, erro
 	return max(left, 0), h.setLabelsAndTaints(ctx, cluster)
 }
 
-// ensureLease returns the cluster's lease, made if need be, and with it the cluster's namespace.
+// ensureLease returns the cluster's lease. It creates the lease and the namespace if needed.
 func (h *Hub) ensureLease(ctx context.Context, cluster string) (*coordinationv1.Lease, error) {
 	lease, err := h.leases.Leases(cluster).Get(leaseName)
 	if !apierrors.IsNotFound(err) {
@@ -137,8 +137,8 @@ func (h *Hub) ensureLease(ctx context.Context, cluster string) (*coordinationv1.
 	return lease, err
 }
 
-// setConditions says that the cluster is accepted and, when its lease has expired, that nobody
-// knows how it is. That it is available only its agent says.
+// setConditions marks the cluster as accepted, and as Unknown if its lease has expired. Only the agent marks it as
+// available.
 func (h *Hub) setConditions(ctx context.Context, cluster *clusterv1.ManagedCluster, expired bool) (*clusterv1.ManagedCluster, error) {
 	status := *cluster.Status.DeepCopy()
 	meta.SetStatusCondition(&status.Conditions, accepted())

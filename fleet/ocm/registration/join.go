@@ -19,27 +19,26 @@ import (
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 )
 
-// DefaultLeaseDuration is how often a cluster's lease is renewed unless it says otherwise.
+// DefaultLeaseDuration is the default interval between renewals of a cluster's lease.
 const DefaultLeaseDuration = time.Minute
 
-// Cluster describes a cluster that is to join.
+// Cluster describes a cluster to register with the hub.
 type Cluster struct {
-	// Name is the cluster's, and its namespace's on the hub.
+	// Name is the name of the cluster and of its namespace on the hub.
 	Name string
-	// Labels are what placements select by. Without the clusterset label the cluster joins the
-	// set "default".
+	// Labels are matched by placements. Without the clusterset label the cluster joins the "default" set.
 	Labels map[string]string
-	// LeaseDuration, in whole seconds, is how often the lease is renewed; five times that
-	// without a renewal make the cluster unknown. Default DefaultLeaseDuration.
+	// LeaseDuration is the lease renewal interval, rounded to seconds. Availability becomes Unknown after five
+	// intervals without a renewal. Defaults to DefaultLeaseDuration.
 	LeaseDuration time.Duration
 }
 
-// Join makes the hub accept the cluster. When it has joined before, its labels are updated and
-// its lease duration is set anew.
+// Join registers the cluster with the hub and accepts it. If it is already registered, Join updates its labels and
+// lease duration.
 func Join(ctx context.Context, hubConfig *rest.Config, cluster Cluster) error {
 	clients, err := clusterclient.NewForConfig(hubConfig)
 	if err != nil {
-		return fmt.Errorf("cannot make a client to join cluster %s: %w", cluster.Name, err)
+		return fmt.Errorf("cannot create a client to join cluster %s: %w", cluster.Name, err)
 	}
 	hubClient := clients.ClusterV1().ManagedClusters()
 	seconds := int32(max(cluster.LeaseDuration, 0).Round(time.Second) / time.Second)
@@ -65,11 +64,11 @@ func Join(ctx context.Context, hubConfig *rest.Config, cluster Cluster) error {
 	return err
 }
 
-// AwaitAvailable returns when the cluster has joined and is available, or with ctx's error.
+// AwaitAvailable blocks until the cluster has joined and is available, or ctx is done.
 func AwaitAvailable(ctx context.Context, hubConfig *rest.Config, name string) error {
 	clients, err := clusterclient.NewForConfig(hubConfig)
 	if err != nil {
-		return fmt.Errorf("cannot make a client to await cluster %s: %w", name, err)
+		return fmt.Errorf("cannot create a client to await cluster %s: %w", name, err)
 	}
 	source := cache.NewListWatchFromClient(clients.ClusterV1().RESTClient(), "managedclusters", metav1.NamespaceNone,
 		fields.OneTermEqualSelector("metadata.name", name))
