@@ -2,24 +2,23 @@ package pods
 
 import "time"
 
-// A process that ends is started again as by a kubelet: at once, then after growing pauses,
-// and at once again after it has run well for a while. All times are shorter than a kubelet's,
-// since people and tests wait for them.
+// Restarts follow the kubelet's policy: the first is immediate, later ones back off exponentially, and a long enough
+// run resets the backoff. The delays are shorter than the kubelet's to keep tests and demos fast.
 const (
-	firstPause   = time.Second
-	longestPause = 30 * time.Second
-	goodRun      = 30 * time.Second
+	initialBackoff    = time.Second
+	maxBackoff        = 30 * time.Second
+	backoffResetAfter = 30 * time.Second
 )
 
-// backoff works out the pauses between the runs of one pod.
-type backoff struct{ upcoming time.Duration }
+// backoff computes the restart delays of one pod.
+type backoff struct{ delay time.Duration }
 
 // next returns how long to wait after a run of the given length.
-func (b *backoff) next(ran time.Duration) time.Duration {
-	if ran >= goodRun {
-		b.upcoming = 0
+func (b *backoff) next(uptime time.Duration) time.Duration {
+	if uptime >= backoffResetAfter {
+		b.delay = 0
 	}
-	wait := b.upcoming
-	b.upcoming = min(longestPause, max(firstPause, 2*b.upcoming))
+	wait := b.delay
+	b.delay = min(maxBackoff, max(initialBackoff, 2*b.delay))
 	return wait
 }

@@ -2,13 +2,13 @@ package pods
 
 import "sync"
 
-// broadcast wakes everybody who waits for a change.
+// broadcast notifies all waiters of a change.
 type broadcast struct {
 	mu      sync.Mutex
 	changed chan struct{}
 }
 
-// next is closed at the next change. Who takes it before looking at the state misses nothing.
+// next returns a channel that is closed on the next change. Call it before reading the state to avoid missing a change.
 func (b *broadcast) next() <-chan struct{} {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -18,7 +18,7 @@ func (b *broadcast) next() <-chan struct{} {
 	return b.changed
 }
 
-func (b *broadcast) announce() {
+func (b *broadcast) notify() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.changed != nil {

@@ -6,23 +6,23 @@ import (
 	"fmt"
 )
 
-// crashLoop is after how many runs on end that were never ready AwaitReady gives up on a pod.
-const crashLoop = 5
+// crashLoopThreshold is the number of consecutive failed runs after which AwaitReady gives up.
+const crashLoopThreshold = 5
 
 // Pod is the state of one pod.
 type Pod struct {
 	Name string
 	// Pid is the process id, 0 while no process runs.
 	Pid int
-	// Ready is whether the process answers its readiness probe.
+	// Ready is true if the readiness probe succeeds.
 	Ready bool
-	// Restarts is how often a process of this pod has ended or could not be started.
+	// Restarts counts process exits and failed starts.
 	Restarts int
-	// LastExit is why that was the last time.
+	// LastExit is the cause of the last restart.
 	LastExit error
-	// LogFile is where its output goes.
+	// LogFile is the path of the pod's log.
 	LogFile string
-	// MetricsAddress is the host and port of its metrics, while a process runs and serves them.
+	// MetricsAddress is the host:port of the metrics endpoint, if the process is running and serves one.
 	MetricsAddress string
 }
 
@@ -45,60 +45,60 @@ func (p *pod) state() Pod {
 		return state
 	}
 	select {
-	case <-p.process.Done(): // it has ended, though the pod has not come to note that yet
+	case <-p.process.Done(): // exited, but not yet recorded
 	default:
 		state.Pid, state.Ready, state.MetricsAddress = p.process.Pid(), p.ready, p.metrics
 	}
 	return state
 }
 
-func (p *pod) failuresOnEnd() int {
+func (p *pod) consecutiveFailures() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.failures
 }
 
-// AwaitReady returns when the Deployment is in the cluster and all of its pods are ready. It
-// fails early when one of them cannot become ready, or has failed again and again.
+// AwaitReady blocks until the Deployment exists and all its pods are ready. It fails early if a pod is unsupported or
+// crash looping.
 func (d *Deployment) AwaitReady(ctx context.Context) error {
 	for {
 		changed := d.changes.next()
-		reason, hopeless := d.unready()
+		reason, permanent := d.checkReady()
 		switch {
 		case reason == nil:
 			return nil
-		case hopeless:
+		case permanent:
 			return fmt.Errorf("Deployment %s/%s: %w", d.namespace, d.name, reason)
 		}
 		select {
 		case <-changed:
-		case <-d.life.Done():
+		case <-d.runCtx.Done():
 		case <-ctx.Done():
 			return fmt.Errorf("wait for Deployment %s/%s: %w: %w", d.namespace, d.name, context.Cause(ctx), reason)
 		}
 	}
 }
 
-// unready returns why not all pods are ready, or nil, and whether waiting is no use.
-func (d *Deployment) unready() (reason error, hopeless bool) {
+// checkReady returns nil if all pods are ready, or else the reason and whether it is permanent.
+func (d *Deployment) checkReady() (reason error, permanent bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	switch {
-	case d.life.Err() != nil:
+	case d.runCtx.Err() != nil:
 		return errors.New("its pods were stopped"), true
 	case d.object == nil:
 		return errors.New("it is not in the cluster"), false
 	case d.paused:
 		return errors.New("its pods are paused"), false
-	case len(d.pods) != d.wantedReplicas():
-		return fmt.Errorf("it has %d pods of %d", len(d.pods), d.wantedReplicas()), false
+	case len(d.pods) != d.desiredReplicas():
+		return fmt.Errorf("it has %d pods of %d", len(d.pods), d.desiredReplicas()), false
 	}
 	for _, p := range d.pods {
-		if !p.isOf(d.object) {
+		if !p.matchesTemplate(d.object) {
 			reason = fmt.Errorf("pod %s is of an earlier template", p.name)
 			continue
 		}
-		state, failures := p.state(), p.failuresOnEnd()
+		state, failures := p.state(), p.consecutiveFailures()
 		switch {
 		case state.Ready:
 			continue
@@ -106,7 +106,7 @@ func (d *Deployment) unready() (reason error, hopeless bool) {
 			reason = fmt.Errorf("pod %s is not ready: see %s", p.name, state.LogFile)
 		case errors.Is(state.LastExit, errUnsupported):
 			return fmt.Errorf("pod %s: %w", p.name, state.LastExit), true
-		case failures >= crashLoop:
+		case failures >= crashLoopThreshold:
 			return fmt.Errorf("pod %s has failed %d times: %w", p.name, failures, state.LastExit), true
 		default:
 			reason = fmt.Errorf("pod %s failed: %w", p.name, state.LastExit)
@@ -115,22 +115,22 @@ func (d *Deployment) unready() (reason error, hopeless bool) {
 	return reason, false
 }
 
-// Stop ends all pods as a kubelet does, with the grace that their template gives them, and
-// stops following the Deployment. It returns when no process is left; ctx cuts the grace short.
+// Stop terminates all pods gracefully, stops watching the Deployment and waits for the processes to exit. Canceling ctx
+// cuts the grace period short.
 func (d *Deployment) Stop(ctx context.Context) error {
 	err := d.Pause(ctx)
-	d.end()
+	d.cancel()
 	d.group.Wait()
 	return err
 }
 
-// Pause ends all pods, as Stop does, until Resume starts them again.
+// Pause terminates all pods gracefully until Resume is called.
 func (d *Deployment) Pause(ctx context.Context) error { return d.setPaused(ctx, true) }
 
-// Resume starts the pods after Pause, as the Deployment says by then.
-func (d *Deployment) Resume() { _ = d.setPaused(d.life, false) }
+// Resume starts pods from the current Deployment after Pause.
+func (d *Deployment) Resume() { _ = d.setPaused(d.runCtx, false) }
 
-// Restart ends all pods and starts them again, and returns when they are ready.
+// Restart restarts all pods and waits until they are ready.
 func (d *Deployment) Restart(ctx context.Context) error {
 	if err := d.Pause(ctx); err != nil {
 		return err
@@ -140,16 +140,16 @@ func (d *Deployment) Restart(ctx context.Context) error {
 }
 
 func (d *Deployment) setPaused(ctx context.Context, paused bool) error {
-	d.changing.Lock()
-	defer d.changing.Unlock()
+	d.syncMu.Lock()
+	defer d.syncMu.Unlock()
 	d.mu.Lock()
 	d.paused = paused
 	d.mu.Unlock()
-	return d.adjust(ctx)
+	return d.syncPods(ctx)
 }
 
-// Kill ends the process of every pod at once, as a crash does. They are started again after
-// their pauses; AwaitReady waits for that.
+// Kill kills every pod's process to simulate a crash. The pods restart after their backoff; use AwaitReady to wait for
+// them.
 func (d *Deployment) Kill() error {
 	d.mu.Lock()
 	pods := d.pods

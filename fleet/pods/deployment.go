@@ -1,11 +1,3 @@
-// Package pods runs the pods of Deployments as processes of this machine, for clusters whose
-// nodes are not real. A process gets what its container would get: the command, arguments,
-// environment and volumes of the Deployment as it is in the cluster, and a token of its
-// ServiceAccount, so that it has exactly the rights that were delivered with it.
-//
-// Like a kubelet, the package starts a process again when it ends and keeps tokens and mounted
-// Secrets fresh; like the Deployment controller, it follows the Deployment: its replicas, a new
-// pod template, its deletion.
 package pods
 
 import (
@@ -25,13 +17,12 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// Options tell how to run the pods of a Deployment.
+// Options configures how the pods of a Deployment are run.
 type Options struct {
-	// Binaries are the host's programs by the command that the container names, either as it
-	// stands there or its last path element: {"agent": "/src/bin/agent"}.
+	// Binaries maps a container command, or its base name, to a host binary: {"agent": "/src/bin/agent"}.
 	Binaries map[string]string
-	// LogDir is where the output of each pod goes, to <pod>.log. A folder <pod> beside that
-	// holds what the pod sees: its kubeconfig, token and volumes. It is made when missing.
+	// LogDir holds <pod>.log and a <pod> directory with the kubeconfig, token and volumes of each pod. It is created if
+	// missing.
 	LogDir string
 }
 
@@ -43,21 +34,21 @@ type Deployment struct {
 	name      string
 	options   Options
 
-	life  context.Context
-	end   context.CancelFunc
-	group sync.WaitGroup
+	runCtx context.Context
+	cancel context.CancelFunc
+	group  sync.WaitGroup
 
-	// changing is held while pods are started and stopped, mu only to look at them.
-	changing sync.Mutex
-	mu       sync.Mutex
-	object   *appsv1.Deployment // as it is in the cluster; nil when it is not there
-	paused   bool
-	pods     []*pod
+	// syncMu serializes starting and stopping pods. mu guards the fields below.
+	syncMu sync.Mutex
+	mu     sync.Mutex
+	object *appsv1.Deployment // nil if the Deployment does not exist
+	paused bool
+	pods   []*pod
 
-	changes broadcast // of all that, and of each pod's state
+	changes broadcast // signals changes to these fields and to pod state
 }
 
-// Follow runs the pods of a Deployment whenever it is in the cluster, which may be later, until Stop. config must be allowed to read
+// Follow watches a Deployment, which need not exist yet, and runs its pods until Stop. config needs permission to read
 // the namespace's Deployments, ConfigMaps and Secrets and to create ServiceAccount tokens.
 func Follow(config *rest.Config, namespace, name string, options Options) (*Deployment, error) {
 	client, err := kubernetes.NewForConfig(config)
@@ -71,64 +62,63 @@ func Follow(config *rest.Config, namespace, name string, options Options) (*Depl
 		return nil, fmt.Errorf("run Deployment %s/%s: %w", namespace, name, err)
 	}
 	d := &Deployment{config: config, client: client, namespace: namespace, name: name, options: options}
-	d.life, d.end = context.WithCancel(context.Background())
-	d.follow()
+	d.runCtx, d.cancel = context.WithCancel(context.Background())
+	d.startWatch()
 	return d, nil
 }
 
-// follow starts to keep the pods as the Deployment in the cluster says.
-func (d *Deployment) follow() {
+// startWatch starts the informer that keeps the pods in sync with the Deployment.
+func (d *Deployment) startWatch() {
 	factory := informers.NewSharedInformerFactoryWithOptions(d.client, 0,
 		informers.WithNamespace(d.namespace),
 		informers.WithTweakListOptions(func(list *metav1.ListOptions) {
 			list.FieldSelector = fields.OneTermEqualSelector("metadata.name", d.name).String()
 		}))
 	informer := factory.Apps().V1().Deployments().Informer()
-	// An API server that is down is nothing to print about: the watch goes on when it is back.
+	// Do not log API server outages. The watch resumes by itself.
 	_ = informer.SetWatchErrorHandler(func(*cache.Reflector, error) {})
-	seen := make(chan *appsv1.Deployment)
-	tell := func(object *appsv1.Deployment) {
+	updates := make(chan *appsv1.Deployment)
+	send := func(object *appsv1.Deployment) {
 		select {
-		case seen <- object:
-		case <-d.life.Done():
+		case updates <- object:
+		case <-d.runCtx.Done():
 		}
 	}
 	_, _ = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
-		AddFunc:    func(object any) { tell(object.(*appsv1.Deployment)) },
-		UpdateFunc: func(_, object any) { tell(object.(*appsv1.Deployment)) },
-		DeleteFunc: func(any) { tell(nil) },
+		AddFunc:    func(object any) { send(object.(*appsv1.Deployment)) },
+		UpdateFunc: func(_, object any) { send(object.(*appsv1.Deployment)) },
+		DeleteFunc: func(any) { send(nil) },
 	})
-	d.group.Go(func() { informer.Run(d.life.Done()) })
+	d.group.Go(func() { informer.Run(d.runCtx.Done()) })
 	d.group.Go(func() {
 		for {
 			select {
-			case <-d.life.Done():
+			case <-d.runCtx.Done():
 				return
-			case object := <-seen:
+			case object := <-updates:
 				d.observe(object)
 			}
 		}
 	})
 }
 
-// observe notes the state of the Deployment and adjusts the pods to it.
+// observe stores the latest Deployment and syncs the pods.
 func (d *Deployment) observe(object *appsv1.Deployment) {
-	d.changing.Lock()
-	defer d.changing.Unlock()
+	d.syncMu.Lock()
+	defer d.syncMu.Unlock()
 	d.mu.Lock()
 	d.object = object
 	d.mu.Unlock()
-	_ = d.adjust(d.life) // a process that is stuck in the kernel shows in Pods
+	_ = d.syncPods(d.runCtx) // a process stuck in the kernel is visible in Pods
 }
 
-// adjust makes the pods those that there should be: it ends pods of another template and those
-// too many, then starts those missing. The caller holds changing.
-func (d *Deployment) adjust(ctx context.Context) error {
+// syncPods stops outdated and surplus pods, then starts missing ones. The caller must hold syncMu.
+func (d *Deployment) syncPods(ctx context.Context) error {
 	d.mu.Lock()
-	wanted := d.wantedReplicas()
+	replicas := d.desiredReplicas()
 	var keep, drop []*pod
 	for _, p := range d.pods {
-		if p.index < wanted && p.isOf(d.object) {
+		if p.index < replicas && p.matchesTemplate(d.object) {
 			keep = append(keep, p)
 		} else {
 			drop = append(drop, p)
@@ -138,21 +128,21 @@ func (d *Deployment) adjust(ctx context.Context) error {
 	err := stopAll(ctx, drop)
 
 	d.mu.Lock()
-	for index := range wanted {
+	for index := range replicas {
 		if !slices.ContainsFunc(keep, func(p *pod) bool { return p.index == index }) {
 			keep = append(keep, d.startPod(index))
 		}
 	}
 	d.pods = keep
 	d.mu.Unlock()
-	d.changes.announce()
+	d.changes.notify()
 	return err
 }
 
-// wantedReplicas is how many pods there should be. The caller holds mu.
-func (d *Deployment) wantedReplicas() int {
+// desiredReplicas returns the number of pods to run. The caller must hold mu.
+func (d *Deployment) desiredReplicas() int {
 	switch {
-	case d.object == nil || d.paused || d.life.Err() != nil:
+	case d.object == nil || d.paused || d.runCtx.Err() != nil:
 		return 0
 	case d.object.Spec.Replicas == nil:
 		return 1
@@ -160,7 +150,7 @@ func (d *Deployment) wantedReplicas() int {
 	return int(*d.object.Spec.Replicas)
 }
 
-// stopAll ends pods together.
+// stopAll stops pods concurrently.
 func stopAll(ctx context.Context, pods []*pod) error {
 	errs := make([]error, len(pods))
 	var group sync.WaitGroup

@@ -22,7 +22,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-// forkingGoroutine lives as long as the program: see package process.
+// forkingGoroutine never exits; see package process.
 const forkingGoroutine = "wheelwright.dev/wheelwright/fleet/process.init.func1.1"
 
 func TestDeploymentRunsAsHostProcesses(t *testing.T) {
@@ -30,17 +30,17 @@ func TestDeploymentRunsAsHostProcesses(t *testing.T) {
 	t.Cleanup(func() { goleak.VerifyNone(t, leaks, goleak.IgnoreAnyFunction(forkingGoroutine)) })
 	c := startCluster(t)
 	tests := map[string]func(*testing.T, *testCluster, string){
-		"gets-what-it-asks-for":  getsWhatItAsksFor,
-		"follows-the-deployment": followsTheDeployment,
-		"survives-kills":         survivesKills,
-		"pauses-and-restarts":    pausesAndRestarts,
-		"crash-loop":             crashLoopIsAnError,
-		"unsupported":            unsupportedIsAnError,
-		"waits-for-volume":       waitsForVolume,
-		"comes-later":            comesLater,
-		"token-is-renewed":       tokenIsRenewed,
-		"volume-is-refreshed":    volumeIsRefreshed,
-		"restarts-without-api":   restartsWithoutAPIServer,
+		"pod-environment":        testPodEnvironment,
+		"follows-the-deployment": testDeploymentUpdates,
+		"survives-kills":         testRestartAfterKill,
+		"pauses-and-restarts":    testPauseAndRestart,
+		"crash-loop":             testCrashLoop,
+		"unsupported":            testUnsupportedPod,
+		"waits-for-volume":       testMissingVolume,
+		"late-deployment":        testLateDeployment,
+		"token-is-renewed":       testTokenRenewal,
+		"volume-is-refreshed":    testVolumeRefresh,
+		"restarts-without-api":   testRestartWithoutAPIServer,
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -50,7 +50,7 @@ func TestDeploymentRunsAsHostProcesses(t *testing.T) {
 	}
 }
 
-func getsWhatItAsksFor(t *testing.T, c *testCluster, namespace string) {
+func testPodEnvironment(t *testing.T, c *testCluster, namespace string) {
 	c.deploy(t, namespace, "serve", 2)
 	d := c.run(t, namespace, testOptions(t))
 	pods := d.Pods()
@@ -76,12 +76,12 @@ func getsWhatItAsksFor(t *testing.T, c *testCluster, namespace string) {
 			t.Errorf("%s is alive after Stop", pod.Name)
 		}
 		if log := readLog(t, pod); !strings.HasSuffix(log, "bye\n") {
-			t.Errorf("%s was not asked to end:\n%s", pod.Name, log)
+			t.Errorf("%s did not receive SIGTERM:\n%s", pod.Name, log)
 		}
 	}
 }
 
-func followsTheDeployment(t *testing.T, c *testCluster, namespace string) {
+func testDeploymentUpdates(t *testing.T, c *testCluster, namespace string) {
 	object := c.deploy(t, namespace, "serve", 1)
 	d := c.run(t, namespace, testOptions(t))
 	before := pidsOf(d)
@@ -117,7 +117,7 @@ func followsTheDeployment(t *testing.T, c *testCluster, namespace string) {
 	}
 }
 
-func survivesKills(t *testing.T, c *testCluster, namespace string) {
+func testRestartAfterKill(t *testing.T, c *testCluster, namespace string) {
 	c.deploy(t, namespace, "serve", 1)
 	d := c.run(t, namespace, testOptions(t))
 	for i := range 2 {
@@ -137,7 +137,7 @@ func survivesKills(t *testing.T, c *testCluster, namespace string) {
 	}
 }
 
-func pausesAndRestarts(t *testing.T, c *testCluster, namespace string) {
+func testPauseAndRestart(t *testing.T, c *testCluster, namespace string) {
 	c.deploy(t, namespace, "serve", 1)
 	d := c.run(t, namespace, testOptions(t))
 	before := pidsOf(d)
@@ -160,7 +160,7 @@ func pausesAndRestarts(t *testing.T, c *testCluster, namespace string) {
 	}
 }
 
-func crashLoopIsAnError(t *testing.T, c *testCluster, namespace string) {
+func testCrashLoop(t *testing.T, c *testCluster, namespace string) {
 	c.deploy(t, namespace, "crash", 1)
 	err := c.follow(t, namespace, testOptions(t)).AwaitReady(t.Context())
 	var exit *process.ExitError
@@ -174,7 +174,7 @@ func crashLoopIsAnError(t *testing.T, c *testCluster, namespace string) {
 	}
 }
 
-func unsupportedIsAnError(t *testing.T, c *testCluster, namespace string) {
+func testUnsupportedPod(t *testing.T, c *testCluster, namespace string) {
 	c.deploy(t, namespace, "serve", 1)
 	options := testOptions(t)
 	options.Binaries = nil
@@ -184,7 +184,7 @@ func unsupportedIsAnError(t *testing.T, c *testCluster, namespace string) {
 	}
 }
 
-func waitsForVolume(t *testing.T, c *testCluster, namespace string) {
+func testMissingVolume(t *testing.T, c *testCluster, namespace string) {
 	configMaps := c.client.CoreV1().ConfigMaps(namespace)
 	if err := configMaps.Delete(t.Context(), "settings", metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
@@ -212,12 +212,12 @@ func waitsForVolume(t *testing.T, c *testCluster, namespace string) {
 	}
 }
 
-func comesLater(t *testing.T, c *testCluster, namespace string) {
+func testLateDeployment(t *testing.T, c *testCluster, namespace string) {
 	d := c.follow(t, namespace, testOptions(t))
 	short, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	if err := d.AwaitReady(short); !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "not in the cluster") {
-		t.Errorf("before it is there: %v", err)
+		t.Errorf("before the Deployment exists: %v", err)
 	}
 	c.deploy(t, namespace, "serve", 1)
 	if err := d.AwaitReady(t.Context()); err != nil {
@@ -231,7 +231,7 @@ func comesLater(t *testing.T, c *testCluster, namespace string) {
 	}
 }
 
-func restartsWithoutAPIServer(t *testing.T, c *testCluster, namespace string) {
+func testRestartWithoutAPIServer(t *testing.T, c *testCluster, namespace string) {
 	c.deploy(t, namespace, "serve", 1)
 	d := c.run(t, namespace, testOptions(t))
 	if err := c.StopAPIServer(t.Context()); err != nil {
@@ -248,7 +248,7 @@ func restartsWithoutAPIServer(t *testing.T, c *testCluster, namespace string) {
 	}
 }
 
-func tokenIsRenewed(t *testing.T, c *testCluster, namespace string) {
+func testTokenRenewal(t *testing.T, c *testCluster, namespace string) {
 	id, err := newIdentity(c.RESTConfig(), c.client, namespace, "app", t.TempDir())
 	if err != nil {
 		t.Fatal(err)
@@ -256,7 +256,7 @@ func tokenIsRenewed(t *testing.T, c *testCluster, namespace string) {
 	if err := id.renew(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if until := time.Until(id.due); until < 40*time.Minute || until > 55*time.Minute {
+	if until := time.Until(id.renewAt); until < 40*time.Minute || until > 55*time.Minute {
 		t.Errorf("the token is renewed after %s, want four fifths of an hour", until)
 	}
 	first, err := os.ReadFile(id.tokenFile)
@@ -264,10 +264,10 @@ func tokenIsRenewed(t *testing.T, c *testCluster, namespace string) {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	var attendant sync.WaitGroup
-	id.due = time.Now()
-	p := &pod{deployment: &Deployment{}, login: id}
-	attendant.Go(func() { p.keepFresh(ctx, &plan{}) })
+	var wg sync.WaitGroup
+	id.renewAt = time.Now()
+	p := &pod{deployment: &Deployment{}, credentials: id}
+	wg.Go(func() { p.refreshLoop(ctx, &plan{}) })
 	testkit.Eventually(t, time.Minute, func() string {
 		if now, err := os.ReadFile(id.tokenFile); err != nil || bytes.Equal(now, first) {
 			return fmt.Sprintf("the first token is still there, %v", err)
@@ -275,10 +275,10 @@ func tokenIsRenewed(t *testing.T, c *testCluster, namespace string) {
 		return ""
 	})
 	cancel()
-	attendant.Wait()
+	wg.Wait()
 }
 
-func volumeIsRefreshed(t *testing.T, c *testCluster, namespace string) {
+func testVolumeRefresh(t *testing.T, c *testCluster, namespace string) {
 	c.deploy(t, namespace, "serve", 1)
 	options := testOptions(t)
 	c.run(t, namespace, options)
@@ -296,7 +296,7 @@ func volumeIsRefreshed(t *testing.T, c *testCluster, namespace string) {
 	})
 }
 
-// awaitPods tells what is missing until the Deployment has exactly that many ready pods.
+// awaitPods returns "" if the Deployment has exactly count pods, all ready, and a description otherwise.
 func awaitPods(d *Deployment, count int) string {
 	pods := d.Pods()
 	ready := 0
@@ -320,7 +320,7 @@ func (c *testCluster) update(t *testing.T, object *appsv1.Deployment, change fun
 			return err.Error()
 		}
 		change(current)
-		// The Deployment controller writes to it as well.
+		// Retry on conflicts with the Deployment controller.
 		if updated, err = c.client.AppsV1().Deployments(object.Namespace).Update(t.Context(), current, metav1.UpdateOptions{}); err != nil {
 			return err.Error()
 		}

@@ -9,7 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// podIdentity is what the API server would know of the pod, and where it looks things up.
+// podIdentity holds the pod's downward API fields and a reader for the objects it references.
 type podIdentity struct {
 	namespace, name, serviceAccount string
 	objects                         objectReader
@@ -21,13 +21,12 @@ type objectReader interface {
 	secret(ctx context.Context, name string) (map[string][]byte, error)
 }
 
-// environment is a container's environment variables in their order, in which later ones may
-// refer to earlier ones.
+// environment is an ordered list of environment variables. Later entries may refer to earlier ones.
 type environment []variable
 
 type variable struct{ name, value string }
 
-// environment works out the container's variables as a kubelet does.
+// environment resolves the container's variables like the kubelet.
 func (p podIdentity) environment(ctx context.Context, container corev1.Container) (environment, error) {
 	if len(container.EnvFrom) > 0 {
 		return nil, fmt.Errorf("%w: container %s uses envFrom: name its variables one by one", errUnsupported, container.Name)
@@ -53,16 +52,16 @@ func (p podIdentity) resolve(ctx context.Context, source *corev1.EnvVarSource) (
 	case source.ConfigMapKeyRef != nil:
 		ref := source.ConfigMapKeyRef
 		content, err := p.objects.configMap(ctx, ref.Name)
-		return pick(content, err, ref.Key, ref.Optional)
+		return lookupKey(content, err, ref.Key, ref.Optional)
 	case source.SecretKeyRef != nil:
 		ref := source.SecretKeyRef
 		content, err := p.objects.secret(ctx, ref.Name)
-		return pick(content, err, ref.Key, ref.Optional)
+		return lookupKey(content, err, ref.Key, ref.Optional)
 	}
 	return "", fmt.Errorf("%w: only fieldRef, configMapKeyRef and secretKeyRef are supported", errUnsupported)
 }
 
-// field is what the downward API knows without a node.
+// field resolves the downward API fields that do not require a node.
 func (p podIdentity) field(path string) (string, error) {
 	fields := map[string]string{
 		"metadata.name":           p.name,
@@ -77,17 +76,17 @@ func (p podIdentity) field(path string) (string, error) {
 	return value, nil
 }
 
-// pick takes a key out of the contents of an object, which were read with the given error.
-func pick(content map[string][]byte, err error, key string, optional *bool) (string, error) {
-	mayMiss := optional != nil && *optional
-	if apierrors.IsNotFound(err) && mayMiss {
+// lookupKey returns the value of key in a ConfigMap or Secret. err is the error from reading the object.
+func lookupKey(content map[string][]byte, err error, key string, optional *bool) (string, error) {
+	isOptional := optional != nil && *optional
+	if apierrors.IsNotFound(err) && isOptional {
 		return "", nil
 	}
 	if err != nil {
 		return "", err
 	}
 	value, ok := content[key]
-	if !ok && !mayMiss {
+	if !ok && !isOptional {
 		return "", fmt.Errorf("key %s is missing", key)
 	}
 	return string(value), nil
@@ -126,7 +125,7 @@ func (e environment) has(name string) bool {
 	return false
 }
 
-// get returns the last value that the variable was given.
+// get returns the last value assigned to name.
 func (e environment) get(name string) (value string) {
 	for _, v := range e {
 		if v.name == name {

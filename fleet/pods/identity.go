@@ -15,22 +15,21 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
 
-// tokenLife is how long a pod's token is asked to be valid, as by a kubelet.
-const tokenLife = time.Hour
+// tokenLifetime is the requested lifetime of a pod's token, as in the kubelet.
+const tokenLifetime = time.Hour
 
-// renewAfter is the part of its life after which a token is renewed, as by a kubelet.
+// renewAfter is the fraction of its lifetime after which a token is renewed, as in the kubelet.
 const renewAfter = 0.8
 
-// identity is a pod's login: a kubeconfig that reads its token from a file beside it, and a
-// token in there that is always valid.
+// identity holds a pod's credentials: a kubeconfig and the token file it references.
 type identity struct {
 	client                    kubernetes.Interface
 	namespace, serviceAccount string
 	kubeconfig, tokenFile     string
-	due                       time.Time // when the next token has to be there
+	renewAt                   time.Time
 }
 
-// newIdentity writes the kubeconfig into dir. The first token is due at once.
+// newIdentity writes the kubeconfig to dir. Call renew to obtain the first token.
 func newIdentity(config *rest.Config, client kubernetes.Interface, namespace, serviceAccount, dir string) (*identity, error) {
 	id := &identity{
 		client:         client,
@@ -63,23 +62,23 @@ func newIdentity(config *rest.Config, client kubernetes.Interface, namespace, se
 	return id, nil
 }
 
-// renew gets a new token. Clients read the file again by themselves, about once a minute.
+// renew requests a new token. Clients reload the token file about once a minute.
 func (id *identity) renew(ctx context.Context) error {
-	seconds := int64(tokenLife.Seconds())
-	asked := time.Now()
+	seconds := int64(tokenLifetime.Seconds())
+	requestedAt := time.Now()
 	request := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{ExpirationSeconds: &seconds}}
-	answer, err := id.client.CoreV1().ServiceAccounts(id.namespace).CreateToken(ctx, id.serviceAccount, request, metav1.CreateOptions{})
+	response, err := id.client.CoreV1().ServiceAccounts(id.namespace).CreateToken(ctx, id.serviceAccount, request, metav1.CreateOptions{})
 	if err != nil {
 		return fmt.Errorf("get a token of ServiceAccount %s/%s: %w", id.namespace, id.serviceAccount, err)
 	}
-	fresh := id.tokenFile + ".new"
-	if err := os.WriteFile(fresh, []byte(answer.Status.Token), 0o600); err != nil {
+	tmp := id.tokenFile + ".new"
+	if err := os.WriteFile(tmp, []byte(response.Status.Token), 0o600); err != nil {
 		return fmt.Errorf("write a token: %w", err)
 	}
-	if err := os.Rename(fresh, id.tokenFile); err != nil {
+	if err := os.Rename(tmp, id.tokenFile); err != nil {
 		return fmt.Errorf("write a token: %w", err)
 	}
-	life := answer.Status.ExpirationTimestamp.Sub(asked)
-	id.due = asked.Add(time.Duration(float64(life) * renewAfter))
+	lifetime := response.Status.ExpirationTimestamp.Sub(requestedAt)
+	id.renewAt = requestedAt.Add(time.Duration(float64(lifetime) * renewAfter))
 	return nil
 }

@@ -16,35 +16,33 @@ import (
 	"wheelwright.dev/wheelwright/fleet/loopback"
 )
 
-// errUnsupported marks what cannot get better by trying again: a pod template that asks for
-// something that a host process cannot have.
+// errUnsupported marks a pod template that cannot run as a host process. It is not retried.
 var errUnsupported = errors.New("cannot be run as a host process")
 
 const (
 	healthFlag  = "--health-probe-bind-address"
 	metricsFlag = "--metrics-bind-address"
-	// disabledAddress is the value by which controller-runtime serves nothing.
+	// disabledAddress disables an endpoint in controller-runtime.
 	disabledAddress = "0"
 	defaultReadyz   = "/readyz"
 	defaultGrace    = 30 * time.Second
 )
 
-// plan is what it takes to run one container as a host process.
+// plan describes how to run a container as a host process.
 type plan struct {
 	path   string
 	args   []string
-	env    []string // without what the host adds
+	env    []string // excludes hostEnv
 	mounts []mount
 	grace  time.Duration
 
-	// readyURL answers 200 once the process is ready; empty when it serves no health.
+	// readyURL is the readiness endpoint, or empty if there is none.
 	readyURL string
-	// metricsAddress is empty when it serves no metrics.
+	// metricsAddress is empty if metrics are disabled.
 	metricsAddress string
 }
 
-// newPlan translates the pod template of a Deployment. volumes is the folder that its volumes
-// are made in; objects are looked up for environment variables.
+// newPlan builds a plan from a pod template. volumes is the parent directory of the pod's volumes.
 func newPlan(ctx context.Context, pod podIdentity, spec corev1.PodSpec, volumes string, binaries map[string]string) (*plan, error) {
 	if len(spec.Containers) != 1 || len(spec.InitContainers) != 0 {
 		return nil, fmt.Errorf("%w: it has %d containers and %d init containers, and only one container is supported",
@@ -76,7 +74,7 @@ func newPlan(ctx context.Context, pod podIdentity, spec corev1.PodSpec, volumes 
 	return p, p.moveToLoopback(container.ReadinessProbe)
 }
 
-// hostCommand returns the container's command with its program replaced by the host's.
+// hostCommand returns the container's command with the host binary substituted.
 func hostCommand(container corev1.Container, binaries map[string]string) ([]string, error) {
 	if len(container.Command) == 0 {
 		return nil, fmt.Errorf("%w: container %s leaves its command to its image: name it in the Deployment", errUnsupported, container.Name)
@@ -94,16 +92,16 @@ func hostCommand(container corev1.Container, binaries map[string]string) ([]stri
 	return nil, fmt.Errorf("%w: no host program is given for the command %s of container %s: add it to Options.Binaries", errUnsupported, program, container.Name)
 }
 
-// moveToLoopback gives the process ports of its own: pods share those of the host. The flags
-// are appended, where they override the Deployment's.
+// moveToLoopback assigns free loopback ports, because all pods share the host network. The flags are appended so that
+// they override the Deployment's.
 func (p *plan) moveToLoopback(probe *corev1.Probe) error {
 	ports, err := loopback.FreePorts(2)
 	if err != nil {
 		return err
 	}
 	for i, flag := range []string{healthFlag, metricsFlag} {
-		value, given := flagValue(p.args, flag)
-		if !given || value == disabledAddress {
+		value, found := flagValue(p.args, flag)
+		if !found || value == disabledAddress {
 			continue
 		}
 		address := net.JoinHostPort("127.0.0.1", strconv.Itoa(ports[i]))
@@ -122,7 +120,7 @@ func (p *plan) moveToLoopback(probe *corev1.Probe) error {
 }
 
 // flagValue finds a flag given as --flag=value or as two arguments.
-func flagValue(args []string, flag string) (value string, given bool) {
+func flagValue(args []string, flag string) (value string, found bool) {
 	for i, arg := range args {
 		if name, value, ok := strings.Cut(arg, "="); ok && name == flag {
 			return value, true

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// objectMap has ConfigMaps and Secrets by name.
+// objectMap is a fake objectReader keyed by object name.
 type objectMap map[string]map[string][]byte
 
 func (o objectMap) configMap(_ context.Context, name string) (map[string][]byte, error) {
@@ -51,7 +51,7 @@ func fieldRef(path string) *corev1.EnvVarSource {
 	return &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{FieldPath: path}}
 }
 
-func TestPlanIsWhatTheContainerAsksFor(t *testing.T) {
+func TestNewPlan(t *testing.T) {
 	spec := podSpec(func(s *corev1.PodSpec) {
 		seconds := int64(7)
 		s.TerminationGracePeriodSeconds = &seconds
@@ -91,7 +91,7 @@ func TestAddressesAreMovedToLoopback(t *testing.T) {
 		args                   []string
 		wantHealth, wantMetric bool
 	}{
-		"not asked for":   {args: []string{"run"}},
+		"no flags":        {args: []string{"run"}},
 		"both, with =":    {args: []string{"--health-probe-bind-address=:8081", "--metrics-bind-address=:8080"}, wantHealth: true, wantMetric: true},
 		"as two words":    {args: []string{"--health-probe-bind-address", ":8081"}, wantHealth: true},
 		"metrics are off": {args: []string{"--health-probe-bind-address=:8081", "--metrics-bind-address=0"}, wantHealth: true},
@@ -117,7 +117,7 @@ func TestAddressesAreMovedToLoopback(t *testing.T) {
 	}
 }
 
-func TestWhatIsUnsupportedIsRefusedByName(t *testing.T) {
+func TestUnsupportedPodSpecs(t *testing.T) {
 	tests := map[string]struct {
 		edit func(*corev1.PodSpec)
 		want string
@@ -162,7 +162,7 @@ func TestWhatIsUnsupportedIsRefusedByName(t *testing.T) {
 	}
 }
 
-func TestMissingSecretIsTriedAgain(t *testing.T) {
+func TestMissingSecretIsRetryable(t *testing.T) {
 	spec := podSpec(func(s *corev1.PodSpec) {
 		s.Containers[0].Env = []corev1.EnvVar{{Name: "PASSWORD", ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{
 			LocalObjectReference: corev1.LocalObjectReference{Name: "later"}, Key: "password",
@@ -175,7 +175,7 @@ func TestMissingSecretIsTriedAgain(t *testing.T) {
 }
 
 func TestRelocateReplacesWholePathsOnly(t *testing.T) {
-	mounts := []mount{{at: "/etc/a", host: "/h/a"}, {at: "/etc/a/deep", host: "/h/deep"}}
+	mounts := []mount{{containerPath: "/etc/a", hostPath: "/h/a"}, {containerPath: "/etc/a/deep", hostPath: "/h/deep"}}
 	tests := map[string]string{
 		"/etc/a":                      "/h/a",
 		"/etc/a/file":                 "/h/a/file",
@@ -193,9 +193,9 @@ func TestRelocateReplacesWholePathsOnly(t *testing.T) {
 	}
 }
 
-func TestVolumeShowsItsObjectAndFollowsIt(t *testing.T) {
+func TestVolumeSync(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "settings")
-	m := mount{host: dir, volume: corev1.Volume{Name: "settings", VolumeSource: corev1.VolumeSource{
+	m := mount{hostPath: dir, volume: corev1.Volume{Name: "settings", VolumeSource: corev1.VolumeSource{
 		ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: "settings"}},
 	}}}
 	states := []map[string][]byte{
@@ -205,7 +205,7 @@ func TestVolumeShowsItsObjectAndFollowsIt(t *testing.T) {
 		{},
 	}
 	for _, state := range states {
-		if err := m.fill(t.Context(), objectMap{"settings": state}); err != nil {
+		if err := m.sync(t.Context(), objectMap{"settings": state}); err != nil {
 			t.Fatal(err)
 		}
 		got := map[string][]byte{}
@@ -225,21 +225,21 @@ func TestVolumeShowsItsObjectAndFollowsIt(t *testing.T) {
 			t.Errorf("versions are left: %v", versions)
 		}
 	}
-	if err := m.fill(t.Context(), objectMap{}); !apierrors.IsNotFound(err) {
+	if err := m.sync(t.Context(), objectMap{}); !apierrors.IsNotFound(err) {
 		t.Errorf("missing object: %v, want not found", err)
 	}
 }
 
-func TestVolumeItemsChooseAndRenameKeys(t *testing.T) {
+func TestVolumeItems(t *testing.T) {
 	dir := t.TempDir()
 	yes := true
-	m := mount{host: dir, volume: corev1.Volume{VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
+	m := mount{hostPath: dir, volume: corev1.Volume{VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
 		SecretName: "pair", Optional: &yes, Items: []corev1.KeyToPath{{Key: "tls.crt", Path: "certs/server.pem"}},
 	}}}}
-	if err := m.fill(t.Context(), objectMap{}); err != nil {
+	if err := m.sync(t.Context(), objectMap{}); err != nil {
 		t.Fatalf("optional volume: %v", err)
 	}
-	if err := m.fill(t.Context(), objectMap{"pair": {"tls.crt": []byte("c"), "tls.key": []byte("k")}}); err != nil {
+	if err := m.sync(t.Context(), objectMap{"pair": {"tls.crt": []byte("c"), "tls.key": []byte("k")}}); err != nil {
 		t.Fatal(err)
 	}
 	content, err := os.ReadFile(filepath.Join(dir, "certs", "server.pem"))
@@ -251,17 +251,17 @@ func TestVolumeItemsChooseAndRenameKeys(t *testing.T) {
 	}
 }
 
-func TestBackoffGrowsAndIsForgottenAfterAGoodRun(t *testing.T) {
-	var pause backoff
+func TestBackoff(t *testing.T) {
+	var b backoff
 	var got []time.Duration
 	for range 8 {
-		got = append(got, pause.next(time.Millisecond))
+		got = append(got, b.next(time.Millisecond))
 	}
 	want := []time.Duration{0, 1 * time.Second, 2 * time.Second, 4 * time.Second, 8 * time.Second, 16 * time.Second, 30 * time.Second, 30 * time.Second}
 	if !slices.Equal(got, want) {
 		t.Errorf("pauses are %v, want %v", got, want)
 	}
-	if wait := pause.next(goodRun); wait != 0 {
+	if wait := b.next(backoffResetAfter); wait != 0 {
 		t.Errorf("after a good run the pause is %s, want none", wait)
 	}
 }

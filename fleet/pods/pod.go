@@ -16,11 +16,11 @@ import (
 	"wheelwright.dev/wheelwright/fleet/process"
 )
 
-// errKilled is why a process ended that Kill has ended.
+// errKilled is the exit reason of a process terminated by Kill.
 var errKilled = errors.New("killed on request")
 
-// refresh is how often mounted ConfigMaps and Secrets are read again; a kubelet takes a minute.
-const refresh = 5 * time.Second
+// refreshInterval is how often mounted ConfigMaps and Secrets are reloaded. The kubelet uses one minute.
+const refreshInterval = 5 * time.Second
 
 // pod keeps one process running.
 type pod struct {
@@ -30,24 +30,24 @@ type pod struct {
 	spec       corev1.PodSpec
 	dir        string
 
-	life context.Context
-	end  context.CancelFunc
-	done chan struct{}
-	// login is made by the first run; only the run under way uses it.
-	login *identity
-	// endErr is why the process could not be ended; it may be read once done is closed.
-	endErr error
+	runCtx context.Context
+	cancel context.CancelFunc
+	done   chan struct{}
+	// credentials is created by the first run and accessed only by the current run.
+	credentials *identity
+	// stopErr is the error from stopping the process. Read it only after done is closed.
+	stopErr error
 
 	mu       sync.Mutex
 	process  *process.Process
-	metrics  string // the address of the process
+	metrics  string // metrics address
 	ready    bool
 	restarts int
-	failures int // ends since it was last ready
+	failures int // exits since the pod was last ready
 	lastExit error
 }
 
-// startPod starts a pod of the Deployment as it is now. The caller holds the Deployment's mu.
+// startPod starts a pod from the current template. The caller must hold d.mu.
 func (d *Deployment) startPod(index int) *pod {
 	name := fmt.Sprintf("%s-%d", d.name, index)
 	p := &pod{
@@ -58,7 +58,7 @@ func (d *Deployment) startPod(index int) *pod {
 		dir:        filepath.Join(d.options.LogDir, name),
 		done:       make(chan struct{}),
 	}
-	p.life, p.end = context.WithCancel(d.life)
+	p.runCtx, p.cancel = context.WithCancel(d.runCtx)
 	d.group.Go(func() {
 		defer close(p.done)
 		p.keepRunning()
@@ -66,18 +66,18 @@ func (d *Deployment) startPod(index int) *pod {
 	return p
 }
 
-// isOf reports whether the pod is of the Deployment's present template.
-func (p *pod) isOf(object *appsv1.Deployment) bool {
+// matchesTemplate reports whether the pod was created from the Deployment's current template.
+func (p *pod) matchesTemplate(object *appsv1.Deployment) bool {
 	return equality.Semantic.DeepEqual(p.spec, object.Spec.Template.Spec)
 }
 
-// stop ends the pod's process as a kubelet does and returns when it is gone; ctx cuts its grace
-// short. It fails when the process is stuck inside the kernel.
+// stop terminates the process gracefully and waits for it to exit. Canceling ctx cuts the grace period short. It fails
+// if the process is stuck in the kernel.
 func (p *pod) stop(ctx context.Context) error {
-	p.end()
+	p.cancel()
 	select {
 	case <-p.done:
-		return p.endErr
+		return p.stopErr
 	case <-ctx.Done():
 	}
 	err := p.kill()
@@ -85,7 +85,7 @@ func (p *pod) stop(ctx context.Context) error {
 	return err
 }
 
-// kill ends the pod's process at once, where one is running.
+// kill kills the pod's process, if any.
 func (p *pod) kill() error {
 	p.mu.Lock()
 	current := p.process
@@ -96,41 +96,41 @@ func (p *pod) kill() error {
 	return current.Kill()
 }
 
-// keepRunning runs the process again and again until the pod is to end.
+// keepRunning restarts the process until the pod is stopped.
 func (p *pod) keepRunning() {
-	var pause backoff
+	var restartBackoff backoff
 	for {
 		started := time.Now()
 		err := p.runOnce()
-		if p.life.Err() != nil {
+		if p.runCtx.Err() != nil {
 			return
 		}
-		wait := pause.next(time.Since(started))
-		p.note(func() {
+		wait := restartBackoff.next(time.Since(started))
+		p.updateState(func() {
 			p.lastExit, p.process, p.ready = err, nil, false
 			p.restarts++
 			p.failures++
 		})
 		if errors.Is(err, errUnsupported) {
-			<-p.life.Done()
+			<-p.runCtx.Done()
 			return
 		}
 		select {
-		case <-p.life.Done():
+		case <-p.runCtx.Done():
 			return
 		case <-time.After(wait):
 		}
 	}
 }
 
-// runOnce runs one process to its end and returns why it ended, or could not be started.
+// runOnce runs the process and returns why it exited or failed to start.
 func (p *pod) runOnce() error {
 	plan, err := p.prepare()
 	if err != nil {
 		return err
 	}
-	// The process has its own end: when the pod's comes it is asked first.
-	running, err := process.Start(context.WithoutCancel(p.life), process.Spec{
+	// Detach from the pod's context, whose cancellation would kill the process without a grace period.
+	running, err := process.Start(context.WithoutCancel(p.runCtx), process.Spec{
 		Name:    "pod " + p.name,
 		Path:    plan.path,
 		Args:    plan.args,
@@ -142,51 +142,51 @@ func (p *pod) runOnce() error {
 	if err != nil {
 		return err
 	}
-	p.note(func() { p.process, p.metrics = running, plan.metricsAddress })
-	attend, cancel := context.WithCancel(p.life)
-	var attendants sync.WaitGroup
-	attendants.Go(func() { p.probe(attend, plan.readyURL) })
-	attendants.Go(func() { p.keepFresh(attend, plan) })
+	p.updateState(func() { p.process, p.metrics = running, plan.metricsAddress })
+	workerCtx, cancel := context.WithCancel(p.runCtx)
+	var workers sync.WaitGroup
+	workers.Go(func() { p.probe(workerCtx, plan.readyURL) })
+	workers.Go(func() { p.refreshLoop(workerCtx, plan) })
 	select {
 	case <-running.Done():
-	case <-p.life.Done():
-		p.endErr = running.Stop(context.WithoutCancel(p.life))
+	case <-p.runCtx.Done():
+		p.stopErr = running.Stop(context.WithoutCancel(p.runCtx))
 	}
 	cancel()
-	attendants.Wait()
+	workers.Wait()
 	if err := running.Err(); err != nil {
 		return err
 	}
 	return errKilled
 }
 
-// prepare makes everything that the process needs, as it is in the cluster now.
+// prepare builds the plan and writes the volumes and credentials from current cluster state.
 func (p *pod) prepare() (*plan, error) {
 	d := p.deployment
 	if err := os.MkdirAll(p.dir, 0o700); err != nil {
 		return nil, err
 	}
-	plan, err := newPlan(p.life, p.identity(), p.spec, filepath.Join(p.dir, "volumes"), d.options.Binaries)
+	plan, err := newPlan(p.runCtx, p.identity(), p.spec, filepath.Join(p.dir, "volumes"), d.options.Binaries)
 	if err != nil {
 		return nil, err
 	}
 	for _, m := range plan.mounts {
-		// What an earlier run was given is good enough while the API server is down.
-		if err := m.fill(p.life, p.identity().objects); err != nil && !m.filled() {
+		// Reuse the previous contents if the API server is down.
+		if err := m.sync(p.runCtx, p.identity().objects); err != nil && !m.exists() {
 			return nil, err
 		}
 	}
-	if p.login == nil {
-		p.login, err = newIdentity(d.config, d.client, d.namespace, p.identity().serviceAccount, p.dir)
+	if p.credentials == nil {
+		p.credentials, err = newIdentity(d.config, d.client, d.namespace, p.identity().serviceAccount, p.dir)
 		if err != nil {
 			return nil, err
 		}
 	}
-	// Nor is a new token needed before it is due.
-	if time.Now().Before(p.login.due) {
+	// Likewise, reuse the token until it is due for renewal.
+	if time.Now().Before(p.credentials.renewAt) {
 		return plan, nil
 	}
-	return plan, p.login.renew(p.life)
+	return plan, p.credentials.renew(p.runCtx)
 }
 
 func (p *pod) identity() podIdentity {
@@ -201,20 +201,20 @@ func (p *pod) identity() podIdentity {
 	}
 }
 
-// hostEnv is what the process has besides its container's environment.
+// hostEnv returns the variables added to the container's environment.
 func (p *pod) hostEnv() []string {
 	return []string{
 		"PATH=" + os.Getenv("PATH"), "HOME=" + p.dir, "TMPDIR=" + os.TempDir(),
-		"HOSTNAME=" + p.name, "KUBECONFIG=" + p.login.kubeconfig,
+		"HOSTNAME=" + p.name, "KUBECONFIG=" + p.credentials.kubeconfig,
 	}
 }
 
-// keepFresh renews the token when it is due, and what is mounted when it has changed, until ctx
-// ends. What fails is tried again at the next round: the process goes on with what it has.
-func (p *pod) keepFresh(ctx context.Context, plan *plan) {
-	volumes := time.NewTicker(refresh)
+// refreshLoop renews the token and reloads volumes until ctx is done. On failure the old files stay in place until the
+// next attempt.
+func (p *pod) refreshLoop(ctx context.Context, plan *plan) {
+	volumes := time.NewTicker(refreshInterval)
 	defer volumes.Stop()
-	token := time.NewTimer(time.Until(p.login.due))
+	token := time.NewTimer(time.Until(p.credentials.renewAt))
 	defer token.Stop()
 	objects := p.identity().objects
 	for {
@@ -223,24 +223,24 @@ func (p *pod) keepFresh(ctx context.Context, plan *plan) {
 			return
 		case <-volumes.C:
 			for _, m := range plan.mounts {
-				_ = m.fill(ctx, objects)
+				_ = m.sync(ctx, objects)
 			}
 		case <-token.C:
-			if err := p.login.renew(ctx); err != nil {
-				token.Reset(refresh)
+			if err := p.credentials.renew(ctx); err != nil {
+				token.Reset(refreshInterval)
 			} else {
-				token.Reset(time.Until(p.login.due))
+				token.Reset(time.Until(p.credentials.renewAt))
 			}
 		}
 	}
 }
 
-// note changes the pod's state and wakes who waits for a change.
-func (p *pod) note(change func()) {
+// updateState calls change under the lock and notifies waiters.
+func (p *pod) updateState(change func()) {
 	p.mu.Lock()
 	change()
 	p.mu.Unlock()
-	p.deployment.changes.announce()
+	p.deployment.changes.notify()
 }
 
 func (p *pod) logFile() string {

@@ -23,7 +23,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet/embedded"
 )
 
-// roleVariable makes the test binary be the program in a container instead of running tests.
+// roleVariable makes the test binary act as a container process instead of running tests.
 const roleVariable = "PODS_TEST_ROLE"
 
 func TestMain(m *testing.M) {
@@ -38,7 +38,7 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// runServer tells what it was given, serves its readiness, and ends when it is asked to.
+// runServer prints its inputs and serves /readyz until SIGTERM.
 func runServer() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
@@ -52,7 +52,7 @@ func runServer() {
 	var address string
 	for _, arg := range os.Args {
 		if value, ok := strings.CutPrefix(arg, healthFlag+"="); ok {
-			address = value // the last one counts
+			address = value // the last flag wins
 		}
 	}
 	http.HandleFunc("/readyz", func(http.ResponseWriter, *http.Request) {})
@@ -61,7 +61,7 @@ func runServer() {
 	fmt.Println("bye")
 }
 
-// whoAmI asks the API server in $KUBECONFIG.
+// whoAmI returns the user that $KUBECONFIG authenticates as.
 func whoAmI(ctx context.Context) string {
 	config, err := clientcmd.BuildConfigFromFlags("", os.Getenv("KUBECONFIG"))
 	if err != nil {
@@ -78,7 +78,7 @@ func whoAmI(ctx context.Context) string {
 	return review.Status.UserInfo.Username
 }
 
-// testCluster has one control plane for all tests of a function, each in its own namespace.
+// testCluster is a control plane shared by subtests, each in its own namespace.
 type testCluster struct {
 	*embedded.ControlPlane
 	client kubernetes.Interface
@@ -123,7 +123,7 @@ func (c *testCluster) namespace(t *testing.T, name string) {
 	}
 }
 
-// deploy creates a Deployment of the test program in that role.
+// deploy creates a Deployment that runs the test binary in the given role.
 func (c *testCluster) deploy(t *testing.T, namespace, role string, replicas int32) *appsv1.Deployment {
 	t.Helper()
 	seconds := int64(5)
@@ -174,7 +174,7 @@ func (c *testCluster) run(t *testing.T, namespace string, options Options) *Depl
 	return d
 }
 
-// follow is run for pods that may never be ready.
+// follow is like run but does not wait for readiness.
 func (c *testCluster) follow(t *testing.T, namespace string, options Options) *Deployment {
 	t.Helper()
 	d, err := Follow(c.RESTConfig(), namespace, "app", options)

@@ -7,14 +7,13 @@ import (
 )
 
 const (
-	// probeStarting is how often a process that is not ready is asked, probeReady one that is.
+	// Probe intervals before and after the process becomes ready.
 	probeStarting = 50 * time.Millisecond
 	probeReady    = time.Second
 	probeTimeout  = 2 * time.Second
 )
 
-// probe keeps the pod's readiness up to date until ctx ends. A process that serves no health
-// is ready as soon as it runs.
+// probe updates the pod's readiness until ctx is done. A process without a health endpoint is ready immediately.
 func (p *pod) probe(ctx context.Context, url string) {
 	if url == "" {
 		p.setReady(true)
@@ -23,24 +22,24 @@ func (p *pod) probe(ctx context.Context, url string) {
 	client := &http.Client{Timeout: probeTimeout, Transport: &http.Transport{DisableKeepAlives: true}}
 	ready := false
 	for {
-		if now := answers(ctx, client, url); now != ready && ctx.Err() == nil {
-			ready = now
-			p.setReady(now)
+		if ok := probeOnce(ctx, client, url); ok != ready && ctx.Err() == nil {
+			ready = ok
+			p.setReady(ok)
 		}
-		pause := probeStarting
+		interval := probeStarting
 		if ready {
-			pause = probeReady
+			interval = probeReady
 		}
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(pause):
+		case <-time.After(interval):
 		}
 	}
 }
 
 func (p *pod) setReady(ready bool) {
-	p.note(func() {
+	p.updateState(func() {
 		p.ready = ready
 		if ready {
 			p.failures = 0
@@ -48,7 +47,7 @@ func (p *pod) setReady(ready bool) {
 	})
 }
 
-func answers(ctx context.Context, client *http.Client, url string) bool {
+func probeOnce(ctx context.Context, client *http.Client, url string) bool {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return false

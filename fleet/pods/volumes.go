@@ -13,41 +13,40 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// mount is a volume of a pod as a folder on the host.
+// mount maps a pod volume to a host directory.
 type mount struct {
-	volume corev1.Volume
-	// at is the path inside the container, host the folder that stands for it.
-	at, host string
+	volume                  corev1.Volume
+	containerPath, hostPath string
 }
 
-// newMounts plans the folders of a container's volumes below dir.
-func newMounts(volumes []corev1.Volume, wanted []corev1.VolumeMount, dir string) ([]mount, error) {
+// newMounts assigns each volume mount a directory under dir.
+func newMounts(volumes []corev1.Volume, volumeMounts []corev1.VolumeMount, dir string) ([]mount, error) {
 	var mounts []mount
-	for _, w := range wanted {
-		i := slices.IndexFunc(volumes, func(v corev1.Volume) bool { return v.Name == w.Name })
+	for _, vm := range volumeMounts {
+		i := slices.IndexFunc(volumes, func(v corev1.Volume) bool { return v.Name == vm.Name })
 		if i < 0 {
-			return nil, fmt.Errorf("%w: it mounts volume %s, which it does not have", errUnsupported, w.Name)
+			return nil, fmt.Errorf("%w: it mounts volume %s, which it does not have", errUnsupported, vm.Name)
 		}
 		volume := volumes[i]
 		if volume.ConfigMap == nil && volume.Secret == nil && volume.EmptyDir == nil {
 			return nil, fmt.Errorf("%w: volume %s is not of kind configMap, secret or emptyDir", errUnsupported, volume.Name)
 		}
-		if w.SubPath != "" || w.SubPathExpr != "" {
+		if vm.SubPath != "" || vm.SubPathExpr != "" {
 			return nil, fmt.Errorf("%w: the mount of volume %s has a subPath", errUnsupported, volume.Name)
 		}
-		mounts = append(mounts, mount{volume: volume, at: filepath.Clean(w.MountPath), host: filepath.Join(dir, volume.Name)})
+		mounts = append(mounts, mount{volume: volume, containerPath: filepath.Clean(vm.MountPath), hostPath: filepath.Join(dir, volume.Name)})
 	}
 	return mounts, nil
 }
 
-// relocate replaces the paths of mounts in a text by their folders on the host: a host process
-// cannot have a file system of its own, so it is told where its files are.
+// relocate rewrites container mount paths in text to host paths, because a host process has no mount namespace of its
+// own.
 func relocate(text string, mounts []mount) string {
 	for i := 0; i < len(text); {
 		var found *mount
 		for j := range mounts {
 			m := &mounts[j]
-			if pathAt(text, i, m.at) && (found == nil || len(m.at) > len(found.at)) {
+			if pathAt(text, i, m.containerPath) && (found == nil || len(m.containerPath) > len(found.containerPath)) {
 				found = m
 			}
 		}
@@ -55,27 +54,27 @@ func relocate(text string, mounts []mount) string {
 			i++
 			continue
 		}
-		text = text[:i] + found.host + text[i+len(found.at):]
-		i += len(found.host)
+		text = text[:i] + found.hostPath + text[i+len(found.containerPath):]
+		i += len(found.hostPath)
 	}
 	return text
 }
 
-// pathAt reports whether the path stands at this place of the text as whole path elements.
-func pathAt(text string, at int, path string) bool {
-	const inName = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
-	rest, ok := strings.CutPrefix(text[at:], path)
-	if !ok || at > 0 && strings.ContainsRune(inName, rune(text[at-1])) {
+// pathAt reports whether path occurs in text at offset, on path element boundaries.
+func pathAt(text string, offset int, path string) bool {
+	const nameChars = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
+	rest, ok := strings.CutPrefix(text[offset:], path)
+	if !ok || offset > 0 && strings.ContainsRune(nameChars, rune(text[offset-1])) {
 		return false
 	}
-	return rest == "" || !strings.ContainsRune(inName, rune(rest[0]))
+	return rest == "" || !strings.ContainsRune(nameChars, rune(rest[0]))
 }
 
-// fill brings the folder of the mount up to date with the object that it shows. A Secret or
-// ConfigMap that is missing and not optional is an error, as it would keep a pod from starting.
-func (m mount) fill(ctx context.Context, objects objectReader) error {
+// sync writes the ConfigMap or Secret to the host directory. As in Kubernetes, a missing object is an error unless it
+// is optional.
+func (m mount) sync(ctx context.Context, objects objectReader) error {
 	if m.volume.EmptyDir != nil {
-		return os.MkdirAll(m.host, 0o700)
+		return os.MkdirAll(m.hostPath, 0o700)
 	}
 	var content map[string][]byte
 	var items []corev1.KeyToPath
@@ -95,20 +94,20 @@ func (m mount) fill(ctx context.Context, objects objectReader) error {
 	if err != nil {
 		return fmt.Errorf("volume %s: %w", m.volume.Name, err)
 	}
-	if err := writeFiles(m.host, chosen(content, items)); err != nil {
+	if err := writeFiles(m.hostPath, projectItems(content, items)); err != nil {
 		return fmt.Errorf("volume %s: %w", m.volume.Name, err)
 	}
 	return nil
 }
 
-// filled reports whether the folder shows something already.
-func (m mount) filled() bool {
-	_, err := os.Stat(m.host)
+// exists reports whether the host directory has been created.
+func (m mount) exists() bool {
+	_, err := os.Stat(m.hostPath)
 	return err == nil
 }
 
-// chosen returns the files of a volume: all keys under their names, or the items only.
-func chosen(content map[string][]byte, items []corev1.KeyToPath) map[string][]byte {
+// projectItems returns the files of a volume: the listed items, or all keys if there are none.
+func projectItems(content map[string][]byte, items []corev1.KeyToPath) map[string][]byte {
 	if len(items) == 0 {
 		return content
 	}
@@ -121,12 +120,11 @@ func chosen(content map[string][]byte, items []corev1.KeyToPath) map[string][]by
 	return files
 }
 
-// dataLink is the link that decides which version of a volume its files are read from.
+// dataLink is the symlink to the current version of a volume.
 const dataLink = "..data"
 
-// writeFiles makes the folder hold exactly these files. Like a kubelet it changes all of them
-// in one step, so that a reader never sees the certificate of one version with the key of
-// another: each file is a link through dataLink, which is switched to a new folder.
+// writeFiles atomically replaces the contents of dir, so that readers never see, for example, a new certificate with an
+// old key. As in the kubelet, each file is a symlink through dataLink, which is switched to a new directory.
 func writeFiles(dir string, files map[string][]byte) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
@@ -160,7 +158,7 @@ func writeFiles(dir string, files map[string][]byte) error {
 	return os.RemoveAll(filepath.Join(dir, old))
 }
 
-// linkFiles makes the visible names of the folder: one link for each first path element.
+// linkFiles creates a symlink for each top-level name in files and removes stale ones.
 func linkFiles(dir string, files map[string][]byte) error {
 	names := map[string]bool{}
 	for file := range files {
@@ -184,16 +182,16 @@ func linkFiles(dir string, files map[string][]byte) error {
 	return nil
 }
 
-// relink points the link at target in one step.
+// relink atomically points link at target.
 func relink(target, link string) error {
-	fresh := filepath.Join(filepath.Dir(link), "..new")
-	if err := os.RemoveAll(fresh); err != nil {
+	tmp := filepath.Join(filepath.Dir(link), "..new")
+	if err := os.RemoveAll(tmp); err != nil {
 		return err
 	}
-	if err := os.Symlink(target, fresh); err != nil {
+	if err := os.Symlink(target, tmp); err != nil {
 		return err
 	}
-	return os.Rename(fresh, link)
+	return os.Rename(tmp, link)
 }
 
 func sameFiles(dir string, files map[string][]byte) bool {
