@@ -14,32 +14,32 @@ const (
 	lineBytes = 400
 )
 
-// ExitError tells of a process that ended though nobody had asked it to.
+// ExitError describes an unexpected process exit.
 type ExitError struct {
 	Name string
-	// Code is the exit code, or -1 when a signal ended the process.
+	// Code is the exit code, or -1 if the process was terminated by a signal.
 	Code int
-	// Signal is what ended the process, or 0.
+	// Signal is the terminating signal, or 0.
 	Signal syscall.Signal
-	// LogFile is where its whole output is; empty when that was dropped.
+	// LogFile is the path of the full log, or empty if output was discarded.
 	LogFile string
-	// LogTail are the last lines of its output.
+	// LogTail holds the last lines of output.
 	LogTail []string
 }
 
-// Error names the process, how it ended, and what it said last.
+// Error returns the process name, exit status and log tail.
 func (e *ExitError) Error() string {
-	how := fmt.Sprintf("exited with code %d", e.Code)
+	status := fmt.Sprintf("exited with code %d", e.Code)
 	if e.Signal != 0 {
-		how = fmt.Sprintf("was ended by signal %d (%s)", e.Signal, e.Signal)
+		status = fmt.Sprintf("was ended by signal %d (%s)", e.Signal, e.Signal)
 	}
 	switch {
 	case e.LogFile == "":
-		return fmt.Sprintf("%s %s", e.Name, how)
+		return fmt.Sprintf("%s %s", e.Name, status)
 	case len(e.LogTail) == 0:
-		return fmt.Sprintf("%s %s without a word in %s", e.Name, how, e.LogFile)
+		return fmt.Sprintf("%s %s without a word in %s", e.Name, status, e.LogFile)
 	}
-	return fmt.Sprintf("%s %s; the end of %s:\n  %s", e.Name, how, e.LogFile, strings.Join(e.LogTail, "\n  "))
+	return fmt.Sprintf("%s %s; the end of %s:\n  %s", e.Name, status, e.LogFile, strings.Join(e.LogTail, "\n  "))
 }
 
 func (p *Process) exitError(state *os.ProcessState) *ExitError {
@@ -50,8 +50,8 @@ func (p *Process) exitError(state *os.ProcessState) *ExitError {
 	return exit
 }
 
-// LogTail returns the last lines that this run of the process wrote, shortened where they are
-// very long; none when it has no log file or that cannot be read.
+// LogTail returns the last lines logged by this run, truncating long ones. It returns nil if there is no readable log
+// file.
 func (p *Process) LogTail() []string {
 	if p.spec.LogFile == "" {
 		return nil

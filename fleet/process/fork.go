@@ -6,11 +6,10 @@ import (
 	"sync"
 )
 
-// fork starts the command on the one thread that all children of this program belong to.
+// fork starts cmd on a dedicated OS thread.
 //
-// The kernel kills a child when the *thread* that forked it ends, not when the program does,
-// and the Go runtime ends threads as it likes. So one goroutine keeps a thread to itself for
-// as long as the program lives and does all the forking.
+// The parent-death signal fires when the forking thread exits, not the process, and the Go runtime may terminate
+// threads. All children are therefore started by one goroutine that stays locked to its thread.
 func fork(cmd *exec.Cmd) error {
 	result := make(chan error, 1)
 	forks() <- forkRequest{cmd: cmd, result: result}
@@ -22,8 +21,8 @@ type forkRequest struct {
 	result chan<- error
 }
 
-// forks starts the forking goroutine at the first use and returns the channel that it reads.
-// There can be only one per program, and it must never end: that is why it is global.
+// forks starts the forking goroutine on first use and returns its request channel. It is global because the goroutine
+// must be unique and never exit.
 var forks = sync.OnceValue(func() chan<- forkRequest {
 	requests := make(chan forkRequest)
 	go func() {

@@ -10,11 +10,10 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-// The kernel kills a child when the thread that forked it ends. A goroutine that is locked to
-// its thread takes the thread along when it returns.
-func TestProcessOutlivesThreadThatStartedIt(t *testing.T) {
-	p, thread := startOnEndingThread(t)
-	testkit.UntilTrue(t, patience, "the thread ends", func() bool {
+// The kernel kills a child when the forking thread exits, which happens when a goroutine locked to that thread returns.
+func TestProcessOutlivesCallingThread(t *testing.T) {
+	p, thread := startOnExitingThread(t)
+	testkit.UntilTrue(t, waitTimeout, "the thread ends", func() bool {
 		_, err := os.Stat(fmt.Sprintf("/proc/self/task/%d", thread))
 		return os.IsNotExist(err)
 	})
@@ -23,9 +22,9 @@ func TestProcessOutlivesThreadThatStartedIt(t *testing.T) {
 	}
 }
 
-// startOnEndingThread starts a process from a thread that ends after that. The program's main
-// thread never ends, so a goroutine that gets that one keeps it and lets another one try.
-func startOnEndingThread(t *testing.T) (*Process, int) {
+// startOnExitingThread starts a process from a thread that then exits. The main thread never exits, so a goroutine
+// scheduled there holds it and retries in a new goroutine.
+func startOnExitingThread(t *testing.T) (*Process, int) {
 	type result struct {
 		process *Process
 		thread  int

@@ -9,16 +9,14 @@ import (
 // waitByPid is P_PID of waitid(2).
 const waitByPid = 1
 
-// ownedByParent makes a child the leader of its own process group, which the kernel kills when
-// the thread that forked it ends.
+// ownedByParent puts the child in its own process group and has the kernel kill it when the forking thread exits.
 func ownedByParent() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }
 
-// reap waits until the child ends, kills what it has left in its process group, and reaps it.
-// It returns with the signal lock held: from the reaping on, another process may get the
-// child's id, so that nobody may send signals to it any more. The group goes before, while the
-// unreaped child still keeps the id from being used again.
+// reap waits for the child to exit, kills the rest of its process group and reaps it. The group is killed first, while
+// the zombie still reserves the PID. reap returns with the signal lock held, because the PID may be reused and must no
+// longer be signaled.
 func reap(cmd *exec.Cmd, signals sync.Locker) error {
 	for {
 		_, _, errno := syscall.Syscall6(syscall.SYS_WAITID, waitByPid, uintptr(cmd.Process.Pid), 0,

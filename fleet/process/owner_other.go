@@ -10,15 +10,13 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
-// ownedByParent makes a child the leader of its own process group. Only Linux can promise that
-// it ends with this program even when that is killed.
+// ownedByParent puts the child in its own process group. Unlike on Linux, the child survives if the parent is killed.
 func ownedByParent() *syscall.SysProcAttr {
 	return posix.NewGroup()
 }
 
-// reap waits until the child ends and returns with the signal lock held. Only Linux can wait
-// without reaping, so elsewhere there is a moment in which a signal may meet a process that has
-// just been given the child's id.
+// reap waits for the child to exit and returns with the signal lock held. Unlike on Linux it cannot wait without
+// reaping, so there is a short window in which a signal could hit a reused PID.
 func reap(cmd *exec.Cmd, signals sync.Locker) error {
 	err := cmd.Wait()
 	signals.Lock()

@@ -1,5 +1,3 @@
-// Package process runs child processes that never outlive this program: not when it forgets
-// them, not when it crashes, and not when it is killed.
 package process
 
 import (
@@ -16,33 +14,31 @@ import (
 )
 
 const (
-	// defaultGrace is how long Stop waits after SIGTERM where the Spec says nothing.
+	// defaultGrace is the default for Spec.Grace.
 	defaultGrace = 10 * time.Second
-	// killWait is how long a process may take to be gone after SIGKILL. Only one that is stuck
-	// inside the kernel takes longer.
+	// killWait is how long to wait for an exit after SIGKILL. Only a process stuck in the kernel takes longer.
 	killWait = 10 * time.Second
 )
 
 // Spec describes a process to start.
 type Spec struct {
-	// Name is what errors call the process.
+	// Name identifies the process in errors.
 	Name string
-	// Path is the program's file.
+	// Path is the path of the executable.
 	Path string
-	// Args are the program's arguments, without its own name.
+	// Args are the arguments, excluding the program name.
 	Args []string
-	// Env is the whole environment, as KEY=value; nil inherits that of this program.
+	// Env is the complete environment as KEY=value pairs. If nil, it is inherited.
 	Env []string
-	// Dir is the working directory; empty is that of this program.
+	// Dir is the working directory. If empty, it is inherited.
 	Dir string
-	// LogFile is the file that standard output and error are appended to; empty drops them.
+	// LogFile is the file that stdout and stderr are appended to. If empty, they are discarded.
 	LogFile string
-	// Grace is how long Stop lets the process take after SIGTERM; 0 is 10 seconds.
+	// Grace is how long Stop waits after SIGTERM. Defaults to 10 seconds.
 	Grace time.Duration
 }
 
-// Process is a running or ended child process. Its methods may be called at any time, in any
-// order and from several goroutines.
+// Process is a running or exited child process. Its methods may be called in any order and are safe for concurrent use.
 type Process struct {
 	spec      Spec
 	pid       int
@@ -50,13 +46,12 @@ type Process struct {
 	done      chan struct{}
 
 	mu      sync.Mutex
-	stopped bool // the end was asked for
-	ended   bool // the pid is not ours any more
+	stopped bool // termination was requested
+	reaped  bool // the PID may have been reused
 	err     error
 }
 
-// Start starts the process in a process group of its own. The process is killed when ctx ends,
-// and by the kernel when this program does.
+// Start starts a process in its own process group. It is killed when ctx is done or the parent exits.
 func Start(ctx context.Context, spec Spec) (*Process, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("start %s: %w", spec.Name, err)
@@ -84,35 +79,34 @@ func Start(ctx context.Context, spec Spec) (*Process, error) {
 		return nil, fmt.Errorf("start %s: %w", spec.Name, err)
 	}
 	p.pid = cmd.Process.Pid
-	forget := context.AfterFunc(ctx, func() { p.signalGroup(syscall.SIGKILL) })
+	unregister := context.AfterFunc(ctx, func() { p.signalGroup(syscall.SIGKILL) })
 	go func() {
 		defer close(p.done)
-		defer forget()
+		defer unregister()
 		p.wait(cmd)
 	}()
 	return p, nil
 }
 
-// Name is the name from the Spec.
+// Name returns Spec.Name.
 func (p *Process) Name() string { return p.spec.Name }
 
-// Pid is the process id, which is that of its process group too. It means nothing any more
-// once Done is closed.
+// Pid returns the process ID, which is also the process group ID. It is invalid once Done is closed.
 func (p *Process) Pid() int { return p.pid }
 
-// Done is closed when the process has ended and nothing of its process group is left.
+// Done returns a channel that is closed once the process has exited and its group has been killed.
 func (p *Process) Done() <-chan struct{} { return p.done }
 
-// Err returns nil while the process runs and after an end that was asked for, by Stop, Kill or
-// the context, and an *ExitError after any other end, also one with exit code 0.
+// Err returns an *ExitError if the process exited unexpectedly, even with code 0. It returns nil while the process runs
+// and after Stop, Kill or context cancellation.
 func (p *Process) Err() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.err
 }
 
-// Stop asks the process to end (SIGTERM) and waits for it. When its grace or ctx is over it is
-// killed, as by Kill.
+// Stop sends SIGTERM and waits for the process to exit. It falls back to Kill when the grace period expires or ctx is
+// done.
 func (p *Process) Stop(ctx context.Context) error {
 	p.signalLeader(syscall.SIGTERM)
 	grace := time.NewTimer(p.spec.Grace)
@@ -126,16 +120,16 @@ func (p *Process) Stop(ctx context.Context) error {
 	return p.Kill()
 }
 
-// Kill ends the process and its whole process group at once (SIGKILL) and waits for it. It
-// fails only when the process is stuck inside the kernel.
+// Kill sends SIGKILL to the process group and waits for the process to exit. It fails only if the process is stuck in
+// the kernel.
 func (p *Process) Kill() error {
 	p.signalGroup(syscall.SIGKILL)
-	limit := time.NewTimer(killWait)
-	defer limit.Stop()
+	timeout := time.NewTimer(killWait)
+	defer timeout.Stop()
 	select {
 	case <-p.done:
 		return nil
-	case <-limit.C:
+	case <-timeout.C:
 		return fmt.Errorf("%s (pid %d) is still there %s after SIGKILL: look at its state with `ps -o stat,wchan -p %d`",
 			p.spec.Name, p.pid, killWait, p.pid)
 	}
@@ -145,23 +139,23 @@ func (p *Process) signalLeader(signal syscall.Signal) { p.signal(p.pid, signal) 
 
 func (p *Process) signalGroup(signal syscall.Signal) { p.signal(-p.pid, signal) }
 
-// signal notes that the end is wanted and sends the signal, unless the process has been reaped:
-// its id may be another's by then.
+// signal marks the exit as requested and sends the signal. It does nothing once the process is reaped, because the PID
+// may have been reused.
 func (p *Process) signal(target int, signal syscall.Signal) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.ended {
+	if p.reaped {
 		return
 	}
 	p.stopped = true
-	_ = posix.Kill(target, signal) // it can only be gone already
+	_ = posix.Kill(target, signal) // fails only if the process is already gone
 }
 
-// wait reaps the process when it ends, and notes how that came.
+// wait reaps the process and records an unexpected exit.
 func (p *Process) wait(cmd *exec.Cmd) {
 	err := reap(cmd, &p.mu)
 	defer p.mu.Unlock()
-	p.ended = true
+	p.reaped = true
 	if p.stopped {
 		return
 	}

@@ -21,17 +21,16 @@ import (
 // roleVariable makes the test binary play one of the roles below instead of running tests.
 const roleVariable = "PROCESS_TEST_ROLE"
 
-// patience bounds each wait.
-const patience = 20 * time.Second
+const waitTimeout = 20 * time.Second
 
 func TestMain(m *testing.M) {
 	switch role := os.Getenv(roleVariable); role {
 	case "":
 		os.Exit(m.Run())
-	case "stay": // until a signal ends it
+	case "stay": // run until signaled
 		fmt.Println("up")
 		time.Sleep(time.Hour)
-	case "stubborn": // also after SIGTERM
+	case "stubborn": // ignore SIGTERM
 		signal.Ignore(syscall.SIGTERM)
 		fmt.Println("up")
 		time.Sleep(time.Hour)
@@ -39,7 +38,7 @@ func TestMain(m *testing.M) {
 		fmt.Println("about to fail")
 		fmt.Fprintln(os.Stderr, "no such luck")
 		os.Exit(3)
-	case "leave": // with exit code 0, and a child in its process group
+	case "leave": // exit 0, leaving a child in the process group
 		child := exec.Command(os.Args[0])
 		child.Env = append(os.Environ(), roleVariable+"=stay")
 		if err := child.Start(); err != nil {
@@ -47,14 +46,14 @@ func TestMain(m *testing.M) {
 		}
 		fmt.Println(child.Process.Pid)
 	case "parent":
-		playParent()
+		runParent()
 	default:
 		panic("unknown role " + role)
 	}
 }
 
-// playParent starts children, tells their pids, and waits to be killed.
-func playParent() {
+// runParent starts children, prints their PIDs and waits to be killed.
+func runParent() {
 	for i := range 3 {
 		child, err := Start(context.Background(), Spec{
 			Name: fmt.Sprint("child", i), Path: os.Args[0], Env: []string{roleVariable + "=stay"},
@@ -86,11 +85,11 @@ func start(t *testing.T, ctx context.Context, role string) *Process {
 			t.Error(err)
 		}
 	})
-	testkit.UntilTrue(t, patience, role+" says something", func() bool { return len(p.LogTail()) > 0 })
+	testkit.UntilTrue(t, waitTimeout, role+" writes output", func() bool { return len(p.LogTail()) > 0 })
 	return p
 }
 
-// alive reports whether a process exists and is more than an entry that waits for its parent.
+// alive reports whether a process exists and is not a zombie.
 func alive(pid int) bool {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
@@ -100,7 +99,7 @@ func alive(pid int) bool {
 	return !strings.HasPrefix(afterName, "Z")
 }
 
-func TestStopEndsProcess(t *testing.T) {
+func TestStop(t *testing.T) {
 	for _, role := range []string{"stay", "stubborn"} {
 		t.Run(role, func(t *testing.T) {
 			p := start(t, t.Context(), role)
@@ -112,7 +111,7 @@ func TestStopEndsProcess(t *testing.T) {
 				t.Error("process is still there after Stop")
 			}
 			if err := p.Err(); err != nil {
-				t.Errorf("Err after an end that was asked for: %v", err)
+				t.Errorf("Err after Stop: %v", err)
 			}
 			if err := p.Stop(t.Context()); err != nil {
 				t.Errorf("second Stop: %v", err)
@@ -121,22 +120,22 @@ func TestStopEndsProcess(t *testing.T) {
 	}
 }
 
-func TestStopDoesNotWaitForGraceWhenContextIsOver(t *testing.T) {
+func TestStopSkipsGraceWhenCanceled(t *testing.T) {
 	p, err := Start(t.Context(), Spec{
 		Name: "stubborn", Path: os.Args[0], Env: []string{roleVariable + "=stubborn"}, Grace: time.Hour,
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	over, cancel := context.WithCancel(t.Context())
+	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := p.Stop(over); err != nil {
+	if err := p.Stop(canceled); err != nil {
 		t.Fatal(err)
 	}
 	<-p.Done()
 }
 
-func TestContextEndsProcess(t *testing.T) {
+func TestCancelKillsProcess(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	p := start(t, ctx, "stubborn")
@@ -150,7 +149,7 @@ func TestContextEndsProcess(t *testing.T) {
 	}
 }
 
-func TestUnexpectedExitTellsWhatHappened(t *testing.T) {
+func TestUnexpectedExit(t *testing.T) {
 	p := start(t, t.Context(), "fail")
 	<-p.Done()
 	var exit *ExitError
@@ -167,7 +166,7 @@ func TestUnexpectedExitTellsWhatHappened(t *testing.T) {
 	}
 }
 
-func TestExitBySignalIsNamed(t *testing.T) {
+func TestExitBySignal(t *testing.T) {
 	p := start(t, t.Context(), "stay")
 	if err := syscall.Kill(p.Pid(), syscall.SIGKILL); err != nil {
 		t.Fatal(err)
@@ -179,21 +178,21 @@ func TestExitBySignalIsNamed(t *testing.T) {
 	}
 }
 
-func TestExitTakesProcessGroupAlong(t *testing.T) {
+func TestExitKillsProcessGroup(t *testing.T) {
 	p := start(t, t.Context(), "leave")
 	<-p.Done()
 	var exit *ExitError
 	if !errors.As(p.Err(), &exit) || exit.Code != 0 {
-		t.Fatalf("Err = %v, want an ExitError with code 0: nobody asked for the end", p.Err())
+		t.Fatalf("Err = %v, want an ExitError with code 0", p.Err())
 	}
 	grandchild, err := strconv.Atoi(p.LogTail()[0])
 	if err != nil {
 		t.Fatal(err)
 	}
-	testkit.UntilTrue(t, patience, "the grandchild is gone", func() bool { return !alive(grandchild) })
+	testkit.UntilTrue(t, waitTimeout, "the grandchild is gone", func() bool { return !alive(grandchild) })
 }
 
-func TestLogIsAppendedAndTailIsOfThisRun(t *testing.T) {
+func TestLogTailExcludesEarlierRuns(t *testing.T) {
 	log := filepath.Join(t.TempDir(), "log")
 	if err := os.WriteFile(log, []byte("an earlier run\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -215,7 +214,7 @@ func TestLogIsAppendedAndTailIsOfThisRun(t *testing.T) {
 	}
 }
 
-func TestMissingProgramIsAnError(t *testing.T) {
+func TestMissingExecutable(t *testing.T) {
 	_, err := Start(t.Context(), Spec{Name: "ghost", Path: filepath.Join(t.TempDir(), "ghost")})
 	if !errors.Is(err, os.ErrNotExist) || !strings.Contains(err.Error(), "start ghost") {
 		t.Errorf("got %v", err)
@@ -248,6 +247,6 @@ func TestKilledParentLeavesNoChild(t *testing.T) {
 	}
 	_ = parent.Wait()
 	for _, pid := range children {
-		testkit.UntilTrue(t, patience, fmt.Sprintf("child %d is gone", pid), func() bool { return !alive(pid) })
+		testkit.UntilTrue(t, waitTimeout, fmt.Sprintf("child %d is gone", pid), func() bool { return !alive(pid) })
 	}
 }
