@@ -8,9 +8,9 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-// Await calls missing until it returns "" or patience has passed, and returns its last result.
-func Await(patience time.Duration, missing func() string) string {
-	return testkit.Await(patience, missing)
+// Await polls check until it returns "" or the timeout expires, and returns its last result.
+func Await(timeout time.Duration, check func() string) string {
+	return testkit.Await(timeout, check)
 }
 
 // AwaitSuccess waits up to a minute until check returns nil, and otherwise fails the test with the last error.

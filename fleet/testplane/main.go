@@ -10,15 +10,15 @@ import (
 	"testing"
 )
 
-// interrupted is the exit code of what ends by a signal, as shells have it.
-const interrupted = 130
+// exitInterrupted is the conventional exit code after SIGINT.
+const exitInterrupted = 130
 
-// Suite starts what tests need, runs them, and takes it away again, however they end. Its files are in dir.
+// Suite sets up a test environment in dir, calls tests, and always tears the environment down.
 type Suite func(ctx context.Context, dir string, tests func() (int, error)) (int, error)
 
-// Main runs the tests of a program in a suite and returns the program's exit code. Where they fail, dir is kept for its logs. The first
-// signal ends ctx and with it the suite, and further ones do not keep it from leaving nothing behind: no process, and no file, since
-// those of the tests are in dir too.
+// Main runs the tests in suite and returns the exit code. If they fail, the suite's directory is kept for its logs. The
+// first signal cancels the suite, and later ones are ignored so that cleanup completes. TMPDIR points to the directory,
+// so the tests' temporary files are removed too.
 func Main(m *testing.M, name string, suite Suite) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
@@ -30,13 +30,13 @@ func Main(m *testing.M, name string, suite Suite) int {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
-	code, err := suite(ctx, dir, func() (int, error) { return unlessInterrupted(ctx, m.Run) })
+	code, err := suite(ctx, dir, func() (int, error) { return runUntilCanceled(ctx, m.Run) })
 	switch {
 	case ctx.Err() != nil:
-		code, err = interrupted, errors.Join(err, os.RemoveAll(dir))
+		code, err = exitInterrupted, errors.Join(err, os.RemoveAll(dir))
 	case err == nil && code == 0:
 		err = os.RemoveAll(dir)
-	case os.Remove(dir) != nil: // an empty one goes
+	case os.Remove(dir) != nil: // succeeds only if dir is empty
 		err = errors.Join(err, fmt.Errorf("logs are in %s", dir))
 	}
 	if err != nil {
@@ -46,14 +46,15 @@ func Main(m *testing.M, name string, suite Suite) int {
 	return code
 }
 
-// unlessInterrupted leaves tests to themselves when ctx ends, since nothing makes them return: they end with the program.
-func unlessInterrupted(ctx context.Context, tests func() int) (int, error) {
-	ended := make(chan int, 1)
-	go func() { ended <- tests() }()
+// runUntilCanceled runs tests and returns early if ctx is done. Tests cannot be canceled, so they keep running until
+// the process exits.
+func runUntilCanceled(ctx context.Context, tests func() int) (int, error) {
+	done := make(chan int, 1)
+	go func() { done <- tests() }()
 	select {
-	case code := <-ended:
+	case code := <-done:
 		return code, nil
 	case <-ctx.Done():
-		return interrupted, context.Cause(ctx)
+		return exitInterrupted, context.Cause(ctx)
 	}
 }

@@ -1,4 +1,3 @@
-// Package testplane gives the tests of a package one control plane to share. Only tests use it.
 package testplane
 
 import (
@@ -16,18 +15,18 @@ import (
 	"wheelwright.dev/wheelwright/fleet/embedded"
 )
 
-// Open Cluster Management's CRDs, for Run.
+// HubCRDs and SpokeCRDs select Open Cluster Management's CRDs in Run.
 const (
 	HubCRDs   = "hub"
 	SpokeCRDs = "spoke"
 )
 
-// Run starts a control plane, installs the CRDs of these files and folders, shows it to use, and runs the tests. It gives the
-// exit code of the program, and leaves neither processes nor files behind. Of the options, it sets Dir and Assets itself.
-func Run(m *testing.M, options embedded.Options, use func(*embedded.ControlPlane) error, crds ...string) int {
+// Run starts a control plane, installs the CRDs at the given paths, calls setup and runs the tests. It cleans up all
+// processes and files and returns the exit code. It overrides options.Dir and options.Assets.
+func Run(m *testing.M, options embedded.Options, setup func(*embedded.ControlPlane) error, crds ...string) int {
 	return Main(m, options.Name, func(ctx context.Context, _ string, tests func() (int, error)) (code int, err error) {
-		err = with(ctx, options, crds, func(plane *embedded.ControlPlane) error {
-			if err := use(plane); err != nil {
+		err = withControlPlane(ctx, options, crds, func(plane *embedded.ControlPlane) error {
+			if err := setup(plane); err != nil {
 				return err
 			}
 			code, err = tests()
@@ -37,8 +36,8 @@ func Run(m *testing.M, options embedded.Options, use func(*embedded.ControlPlane
 	})
 }
 
-// with starts a control plane for what do does, and takes it away again.
-func with(ctx context.Context, options embedded.Options, crds []string, do func(*embedded.ControlPlane) error) (err error) {
+// withControlPlane calls fn with a temporary control plane.
+func withControlPlane(ctx context.Context, options embedded.Options, crds []string, fn func(*embedded.ControlPlane) error) (err error) {
 	if options.Assets, err = build.ControlPlane(ctx, os.Stderr); err != nil {
 		return err
 	}
@@ -62,10 +61,10 @@ func with(ctx context.Context, options embedded.Options, crds []string, do func(
 		}
 	}
 	if len(crds) > 0 {
-		installed := envtest.CRDInstallOptions{Paths: crds, ErrorIfPathMissing: true, MaxTime: time.Minute}
-		if _, err := envtest.InstallCRDs(plane.RESTConfig(), installed); err != nil {
+		installOptions := envtest.CRDInstallOptions{Paths: crds, ErrorIfPathMissing: true, MaxTime: time.Minute}
+		if _, err := envtest.InstallCRDs(plane.RESTConfig(), installOptions); err != nil {
 			return fmt.Errorf("installing the CRDs of the tests: %w", err)
 		}
 	}
-	return do(plane)
+	return fn(plane)
 }

@@ -13,11 +13,11 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestTheControlPlaneHasTheCRDsAndLeavesNothingBehind(t *testing.T) {
+func TestControlPlaneSetupAndCleanup(t *testing.T) {
 	var seen *embedded.ControlPlane
-	failure := errors.New("what comes next fails")
+	failure := errors.New("callback failed")
 	options := embedded.Options{Name: "test", APIServerOnly: true}
-	err := with(t.Context(), options, []string{"../../manifests/crds"}, func(plane *embedded.ControlPlane) error {
+	err := withControlPlane(t.Context(), options, []string{"../../manifests/crds"}, func(plane *embedded.ControlPlane) error {
 		seen = plane
 		if running := slices.Sorted(maps.Keys(plane.Pids())); !slices.Equal(running, []string{"etcd", "kube-apiserver"}) {
 			t.Errorf("APIServerOnly runs %v", running)
@@ -32,12 +32,12 @@ func TestTheControlPlaneHasTheCRDsAndLeavesNothingBehind(t *testing.T) {
 		return failure
 	})
 	if !errors.Is(err, failure) {
-		t.Fatalf("it gives %v, want %v", err, failure)
+		t.Fatalf("got %v, want %v", err, failure)
 	}
 	if left := seen.Pids(); len(left) > 0 {
 		t.Errorf("processes are left: %v", left)
 	}
 	if _, err := os.Stat(seen.Dir()); !os.IsNotExist(err) {
-		t.Errorf("its files are left: %v", err)
+		t.Errorf("directory was not removed: %v", err)
 	}
 }
