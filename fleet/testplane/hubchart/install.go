@@ -1,4 +1,5 @@
-// Package hubchart installs the chart of the hub for tests. It is apart from testplane, since most tests do not need Helm.
+// Package hubchart installs the hub chart for tests; see Install. It is separate from testplane because most tests do
+// not need Helm.
 package hubchart
 
 import (
@@ -12,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/manifests/charts"
 )
 
-// Install applies some templates of the hub's chart, such as rbac.yaml, in their order.
+// Install applies the named templates of the hub chart, such as rbac.yaml, in order.
 func Install(ctx context.Context, config *rest.Config, namespace string, templates ...string) error {
 	chart, err := charts.Load(charts.Hub)
 	if err != nil {
