@@ -12,12 +12,12 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/rbac"
 )
 
-// pollInterval is how often work agents look where they do not watch. OCM's own 10 s would only be waited for.
+// pollInterval is the work agents' status sync interval. OCM's default of 10s would slow down tests.
 const pollInterval = time.Second
 
 // control stops and starts the agents of a spoke.
-func (f *Fleet) control(ctx context.Context, act, agent, spoke string) error {
-	if act == "stop" {
+func (f *Fleet) control(ctx context.Context, action, agent, spoke string) error {
+	if action == "stop" {
 		f.stop(spoke + "-" + agent)
 		return nil
 	}
@@ -32,26 +32,26 @@ func (f *Fleet) startRegistrationAgent(ctx context.Context, spoke string) error 
 	if err := f.hub.TokenKubeconfig(ctx, bootNamespace, bootstrapAccount, bootstrap); err != nil {
 		return err
 	}
-	own := f.file(spoke, "registration-agent.kubeconfig")
-	if err := f.spokes[spoke].TokenKubeconfig(ctx, rbac.AgentNamespace, registrationAgent, own); err != nil {
+	kubeconfig := f.file(spoke, "registration-agent.kubeconfig")
+	if err := f.spokes[spoke].TokenKubeconfig(ctx, rbac.AgentNamespace, registrationAgent, kubeconfig); err != nil {
 		return err
 	}
-	return f.start(spoke+"-registration", "registration", "agent", "--namespace="+rbac.AgentNamespace, "--kubeconfig="+own,
-		"--spoke-cluster-name="+spoke, "--agent-id="+spoke, "--bootstrap-kubeconfig="+bootstrap, "--hub-kubeconfig-dir="+f.identity(spoke),
+	return f.start(spoke+"-registration", "registration", "agent", "--namespace="+rbac.AgentNamespace, "--kubeconfig="+kubeconfig,
+		"--spoke-cluster-name="+spoke, "--agent-id="+spoke, "--bootstrap-kubeconfig="+bootstrap, "--hub-kubeconfig-dir="+f.credentialsDir(spoke),
 		"--cluster-healthcheck-period=10s")
 }
 
-// startWorkAgent starts it when the registration agent has got the identity by which both reach the hub.
+// startWorkAgent waits for the registration agent to obtain hub credentials, then starts the work agent with them.
 func (f *Fleet) startWorkAgent(ctx context.Context, spoke string) error {
-	own := f.file(spoke, "work-agent.kubeconfig")
-	if err := f.spokes[spoke].TokenKubeconfig(ctx, rbac.AgentNamespace, rbac.SpokeServiceAccount, own); err != nil {
+	kubeconfig := f.file(spoke, "work-agent.kubeconfig")
+	if err := f.spokes[spoke].TokenKubeconfig(ctx, rbac.AgentNamespace, rbac.SpokeServiceAccount, kubeconfig); err != nil {
 		return err
 	}
-	args := []string{"agent", "--namespace=" + rbac.AgentNamespace, "--kubeconfig=" + own, "--spoke-cluster-name=" + spoke, "--agent-id=" + spoke,
-		"--workload-source-driver=kube", "--workload-source-config=" + filepath.Join(f.identity(spoke), "kubeconfig"),
+	args := []string{"agent", "--namespace=" + rbac.AgentNamespace, "--kubeconfig=" + kubeconfig, "--spoke-cluster-name=" + spoke, "--agent-id=" + spoke,
+		"--workload-source-driver=kube", "--workload-source-config=" + filepath.Join(f.credentialsDir(spoke), "kubeconfig"),
 		fmt.Sprintf("--status-sync-interval=%s", pollInterval)}
 	for _, name := range []string{"kubeconfig", "tls.key", "tls.crt"} {
-		file := filepath.Join(f.identity(spoke), name)
+		file := filepath.Join(f.credentialsDir(spoke), name)
 		if err := awaitFile(ctx, file); err != nil {
 			return fmt.Errorf("awaiting the identity of %s on the hub: %w", spoke, err)
 		}
@@ -60,8 +60,8 @@ func (f *Fleet) startWorkAgent(ctx context.Context, spoke string) error {
 	return f.start(spoke+"-work", "work", args...)
 }
 
-// identity is where a spoke keeps what it is known by to the hub.
-func (f *Fleet) identity(spoke string) string { return f.file(spoke, "identity") }
+// credentialsDir returns the directory that holds a spoke's hub credentials.
+func (f *Fleet) credentialsDir(spoke string) string { return f.file(spoke, "identity") }
 
 func (f *Fleet) file(spoke, name string) string { return filepath.Join(f.spokes[spoke].Dir(), name) }
 

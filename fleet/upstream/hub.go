@@ -21,7 +21,7 @@ func (f *Fleet) startHub(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := f.convert(objects); err != nil {
+	if err := f.configureConversion(objects); err != nil {
 		return err
 	}
 	if err := apply.Objects(ctx, f.hub.RESTConfig(), objects); err != nil {
@@ -48,9 +48,9 @@ func (f *Fleet) startHub(ctx context.Context) error {
 	return nil
 }
 
-// convert has the API server ask OCM's webhook to convert the kinds that have one, or nobody: fields that a version does not know are
-// lost then.
-func (f *Fleet) convert(objects []*unstructured.Unstructured) error {
+// configureConversion points CRDs that use webhook conversion at OCM's webhook. If Options.Conversion is false it
+// disables conversion, which drops fields unknown to a version.
+func (f *Fleet) configureConversion(objects []*unstructured.Unstructured) error {
 	var webhook map[string]any
 	for _, object := range objects {
 		if strategy, _, _ := unstructured.NestedString(object.Object, "spec", "conversion", "strategy"); strategy != "Webhook" {
@@ -73,7 +73,7 @@ func (f *Fleet) convert(objects []*unstructured.Unstructured) error {
 	return nil
 }
 
-// serveConversion runs the webhook with a certificate of its own, and returns how an API server reaches it.
+// serveConversion runs the webhook with a self-signed certificate and returns its clientConfig.
 func (f *Fleet) serveConversion() (clientConfig map[string]any, err error) {
 	ports, err := loopback.FreePorts(1)
 	if err != nil {

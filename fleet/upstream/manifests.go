@@ -18,16 +18,16 @@ import (
 const (
 	hubNamespace  = "open-cluster-management-hub"
 	bootNamespace = "open-cluster-management"
-	// The identities that OCM's programs have on the hub and on a cluster, beside the work agent's.
+	// ServiceAccounts of the OCM components other than the work agent.
 	registrationController = "registration-controller-sa"
 	placementController    = "placement-controller-sa"
 	addonManager           = "addon-manager-controller-sa"
 	registrationAgent      = "klusterlet-registration-sa"
-	// bootstrapAccount is what a cluster joins the hub as.
+	// bootstrapAccount is the ServiceAccount that clusters register with.
 	bootstrapAccount = "agent-registration-bootstrap"
 )
 
-// values are what OCM's operator fills its manifests with. What a release knows beyond them is off.
+// values holds the template values for the OCM operator's manifests. Features not listed here are disabled.
 var values = map[string]any{
 	"ClusterManagerName":         "cluster-manager",
 	"ClusterManagerNamespace":    hubNamespace,
@@ -40,7 +40,7 @@ var values = map[string]any{
 	"RegistrationDriver":         map[string]string{"AuthType": ""},
 }
 
-// What OCM's operator makes in its code, or leaves to the one who joins clusters.
+// Objects that OCM's operator creates in code, or expects an administrator to create.
 var (
 	//go:embed hub.yaml
 	hubBasics []byte
@@ -48,12 +48,12 @@ var (
 	spokeBasics []byte
 )
 
-// hubManifests are the CRDs, and the rights of OCM's programs, that the operator of this release installs on a hub.
+// hubManifests returns the CRDs and RBAC objects that the release's operator installs on a hub.
 func hubManifests(source fs.FS) ([]*unstructured.Unstructured, error) {
 	return render(source, "manifests/cluster-manager/hub/*/*.yaml", hubBasics)
 }
 
-// spokeManifests are the same for a managed cluster.
+// spokeManifests is like hubManifests for a managed cluster.
 func spokeManifests(source fs.FS) ([]*unstructured.Unstructured, error) {
 	return render(source, "manifests/klusterlet/*/*.yaml", spokeBasics)
 }
@@ -71,21 +71,21 @@ func render(source fs.FS, pattern string, basics []byte) ([]*unstructured.Unstru
 		return nil, err
 	}
 	for _, file := range files {
-		if !installed(path.Base(file)) {
+		if !shouldInstall(path.Base(file)) {
 			continue
 		}
-		some, err := renderFile(source, file)
+		rendered, err := renderFile(source, file)
 		if err != nil {
 			return nil, fmt.Errorf("rendering %s of OCM: %w", file, err)
 		}
-		objects = append(objects, some...)
+		objects = append(objects, rendered...)
 	}
 	apply.Sort(objects)
 	return objects, nil
 }
 
-// installed leaves out what needs an operator, a service, or the name of an addon.
-func installed(file string) bool {
+// shouldInstall excludes manifests that need an operator, a Service or an addon name.
+func shouldInstall(file string) bool {
 	return file != "service.yaml" && !strings.HasPrefix(file, "webhook-") && !strings.HasPrefix(file, "token-") &&
 		!strings.HasSuffix(file, "deployment.yaml")
 }
@@ -101,7 +101,7 @@ func renderFile(source fs.FS, file string) ([]*unstructured.Unstructured, error)
 	}
 	objects, err := apply.Decode(&text)
 	for _, object := range objects {
-		// A name that ends like this has OCM's operator remove the annotation.
+		// OCM's operator treats a trailing "-" as a request to remove the annotation.
 		annotations := object.GetAnnotations()
 		for name := range annotations {
 			if strings.HasSuffix(name, "-") {

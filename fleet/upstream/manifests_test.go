@@ -6,7 +6,7 @@ import (
 	"testing/fstest"
 )
 
-// release has what differs between manifests of OCM, each in a line or two.
+// release returns a fake OCM release with the given manifests.
 func release(files map[string]string) fstest.MapFS {
 	folder := fstest.MapFS{}
 	for name, content := range files {
@@ -15,7 +15,7 @@ func release(files map[string]string) fstest.MapFS {
 	return folder
 }
 
-func TestManifestsAreThoseOfTheOperator(t *testing.T) {
+func TestHubManifests(t *testing.T) {
 	objects, err := hubManifests(release(map[string]string{
 		"cluster-manager/hub/registration/serviceaccount.yaml": `
 apiVersion: v1
@@ -59,7 +59,7 @@ rules:
 	}
 }
 
-func TestWhatIsMissingOfAReleaseIsNamed(t *testing.T) {
+func TestIncompleteRelease(t *testing.T) {
 	if _, err := spokeManifests(fstest.MapFS{}); err == nil || !strings.Contains(err.Error(), "manifests/klusterlet") {
 		t.Errorf("error is %v", err)
 	}

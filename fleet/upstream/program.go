@@ -10,40 +10,40 @@ import (
 	"wheelwright.dev/wheelwright/fleet/process"
 )
 
-// restartPause is how long a program stays ended.
-const restartPause = time.Second
+const restartDelay = time.Second
 
-// program runs until it is stopped. OCM's agents end when their credentials change, and rely on being started again.
+// program is a process that is restarted until stopped. OCM's agents exit when their credentials change and expect a
+// restart.
 type program struct {
 	cancel context.CancelFunc
-	ended  chan struct{}
+	done   chan struct{}
 }
 
 func keepRunning(spec process.Spec) *program {
-	life, cancel := context.WithCancel(context.Background())
-	p := &program{cancel: cancel, ended: make(chan struct{})}
+	ctx, cancel := context.WithCancel(context.Background())
+	p := &program{cancel: cancel, done: make(chan struct{})}
 	go func() {
-		defer close(p.ended)
-		for life.Err() == nil {
-			if running, err := process.Start(life, spec); err == nil {
+		defer close(p.done)
+		for ctx.Err() == nil {
+			if running, err := process.Start(ctx, spec); err == nil {
 				<-running.Done()
 			}
 			select {
-			case <-life.Done():
-			case <-time.After(restartPause):
+			case <-ctx.Done():
+			case <-time.After(restartDelay):
 			}
 		}
 	}()
 	return p
 }
 
-// stop ends the program as a crash does, and returns when it is gone.
+// stop kills the process and waits for it to exit.
 func (p *program) stop() {
 	p.cancel()
-	<-p.ended
+	<-p.done
 }
 
-// start runs one of OCM's programs under a name that stands for it alone, in the place of what ran under it.
+// start runs an OCM binary under a unique name, replacing any program with that name.
 func (f *Fleet) start(name, binary string, args ...string) error {
 	ports, err := loopback.FreePorts(1)
 	if err != nil {
@@ -63,7 +63,7 @@ func (f *Fleet) run(name, binary string, args ...string) {
 	})
 }
 
-// stop ends the program of that name if there is one.
+// stop stops the named program, if any.
 func (f *Fleet) stop(name string) {
 	f.mu.Lock()
 	running := f.programs[name]

@@ -1,4 +1,3 @@
-// Package upstream brings up a fleet with OCM's own programs on embedded control planes, under the rights that OCM gives them. It shows that what the stand-in in fleet/ocm lets pass holds with the real thing.
 package upstream
 
 import (
@@ -20,21 +19,21 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/registration"
 )
 
-// startLimit is how long a start may take after all is built: many times what it needs on a slow machine.
-const startLimit = 10 * time.Minute
+// startTimeout bounds startup, excluding builds. It is generous even for a slow machine.
+const startTimeout = 10 * time.Minute
 
-// Options of a fleet.
+// Options configures a fleet.
 type Options struct {
-	// Dir is where its files are: kubeconfigs, logs and data.
+	// Dir holds kubeconfigs, logs and data.
 	Dir string
-	// Programs is a folder with the programs registration, placement, addon and work of an OCM release, 1.1 or later, and with the
-	// release's folder manifests.
+	// Programs is a directory with the registration, placement, addon and work binaries and the manifests directory of
+	// OCM 1.1 or later.
 	Programs string
 	// Conversion serves the conversion webhook of the addon API, on releases that have one.
 	Conversion bool
-	// Spokes to join; names are unique, and none is "hub".
+	// Spokes are the clusters to register. Names must be unique and not "hub".
 	Spokes []fleet.Spoke
-	// Progress is told of each step.
+	// Progress is notified of each step.
 	Progress fleet.Progress
 }
 
@@ -49,8 +48,7 @@ type Fleet struct {
 	programs map[string]*program
 }
 
-// Up builds all that is needed, brings up the fleet, and returns when every part of it is ready. A start that fails leaves no process
-// behind.
+// Up builds the binaries, starts the fleet and waits until it is ready. On failure it stops all processes.
 func Up(ctx context.Context, options Options) (f *Fleet, err error) {
 	f = &Fleet{options: options, spokes: map[string]*embedded.ControlPlane{}, programs: map[string]*program{}}
 	defer func() {
@@ -58,15 +56,15 @@ func Up(ctx context.Context, options Options) (f *Fleet, err error) {
 			err = errors.Join(err, f.Stop(ctx))
 		}
 	}()
-	if err := complete(options.Programs); err != nil {
+	if err := checkRelease(options.Programs); err != nil {
 		return f, err
 	}
 	wheelwright, err := build.Wheelwright(ctx, os.Stderr)
 	if err != nil {
 		return f, err
 	}
-	// A program that cannot start is started again and again, which only its log tells.
-	ctx, cancel := context.WithTimeoutCause(ctx, startLimit, fmt.Errorf("it took longer than %s", startLimit))
+	// Without a timeout, a crash-looping program would block startup forever with errors only in its log.
+	ctx, cancel := context.WithTimeoutCause(ctx, startTimeout, fmt.Errorf("it took longer than %s", startTimeout))
 	defer cancel()
 	err = options.Progress.Run(ctx,
 		fleet.Step{Name: "control planes", Run: f.startControlPlanes},
@@ -86,8 +84,8 @@ func Up(ctx context.Context, options Options) (f *Fleet, err error) {
 	return f, err
 }
 
-// complete returns an error where a folder lacks something that a fleet needs of OCM.
-func complete(programs string) error {
+// checkRelease returns an error if the directory lacks a required OCM binary or the manifests.
+func checkRelease(programs string) error {
 	for _, name := range []string{"registration", "placement", "addon", "work", "manifests"} {
 		if _, err := os.Stat(filepath.Join(programs, name)); err != nil {
 			return fmt.Errorf("%w; OCM must name a folder with the programs and the manifests of a release: docs/ocm.md shows how to make one", err)
@@ -117,7 +115,7 @@ func (f *Fleet) startControlPlanes(ctx context.Context) error {
 	return nil
 }
 
-// joinAll makes the clusters spokes of the hub.
+// joinAll registers all spokes with the hub concurrently.
 func (f *Fleet) joinAll(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	for _, spoke := range f.options.Spokes {
@@ -134,7 +132,7 @@ func (f *Fleet) join(ctx context.Context, spoke fleet.Spoke) error {
 	if err := apply.Objects(ctx, f.spokes[spoke.Name].RESTConfig(), objects); err != nil {
 		return fmt.Errorf("installing OCM on %s: %w", spoke.Name, err)
 	}
-	labels := map[string]string{"cluster.open-cluster-management.io/clusterset": "default"} // a webhook's, that does not run here
+	labels := map[string]string{"cluster.open-cluster-management.io/clusterset": "default"} // normally defaulted by a webhook that does not run here
 	maps.Copy(labels, spoke.Labels)
 	if err := registration.Join(ctx, f.hub.RESTConfig(), registration.Cluster{Name: spoke.Name, Labels: labels}); err != nil {
 		return err
@@ -148,15 +146,15 @@ func (f *Fleet) join(ctx context.Context, spoke fleet.Spoke) error {
 	return f.startWorkAgent(ctx, spoke.Name)
 }
 
-// Stop takes Wheelwright off the fleet, unless ctx has ended, and ends everything.
+// Stop uninstalls Wheelwright, unless ctx is done, and stops all processes.
 func (f *Fleet) Stop(ctx context.Context) error {
-	var failures []error
+	var errs []error
 	switch {
 	case f.Existing == nil:
 	case ctx.Err() == nil:
-		failures = append(failures, f.Existing.Stop(ctx))
+		errs = append(errs, f.Existing.Stop(ctx))
 	default:
-		failures = append(failures, f.StopPods(ctx))
+		errs = append(errs, f.StopPods(ctx))
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -164,10 +162,10 @@ func (f *Fleet) Stop(ctx context.Context) error {
 		running.stop()
 	}
 	for _, plane := range f.spokes {
-		failures = append(failures, plane.Stop(ctx))
+		errs = append(errs, plane.Stop(ctx))
 	}
 	if f.hub != nil {
-		failures = append(failures, f.hub.Stop(ctx))
+		errs = append(errs, f.hub.Stop(ctx))
 	}
-	return errors.Join(failures...)
+	return errors.Join(errs...)
 }
