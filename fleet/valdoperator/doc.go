@@ -1,4 +1,6 @@
-// Package valdoperator stands in for Vald's Helm operator, whose image does not run on an embedded fleet. It does for each ValdRelease
-// what an operator of Operator SDK does: a Helm release of the same name, made anew when another spec renders other objects, and the
-// conditions that tell of it. The chart is a small one, whose pods do nothing.
+// Package valdoperator is a stand-in for Vald's Helm operator, whose image cannot run on an embedded fleet. Like an
+// Operator SDK Helm operator, it installs a Helm release for each ValdRelease, upgrades it when the rendered objects
+// change, and reports conditions. It uses a small chart with idle pods.
+//
+// Start with Run and operator.Reconcile.
 package valdoperator

@@ -23,10 +23,10 @@ import (
 	"wheelwright.dev/wheelwright/fleet/apply"
 )
 
-// finalizer is that of Operator SDK.
+// finalizer is the finalizer used by Operator SDK.
 const finalizer = "uninstall-helm-release"
 
-// Kind is what the operator works on.
+// Kind is the kind that the operator reconciles.
 var Kind = schema.GroupVersionKind{Group: "vald.vdaas.org", Version: "v1", Kind: "ValdRelease"}
 
 type operator struct {
@@ -35,7 +35,7 @@ type operator struct {
 	chart       *chart.Chart
 }
 
-// Install brings the kind ValdRelease to a cluster.
+// Install installs the ValdRelease CRD.
 func Install(ctx context.Context, spoke *rest.Config) error {
 	crd, err := examples.ValdStandIn.Open("vald/valdrelease-crd.yaml")
 	if err != nil {
@@ -44,8 +44,8 @@ func Install(ctx context.Context, spoke *rest.Config) error {
 	return apply.Stream(ctx, spoke, crd)
 }
 
-// Run works on the ValdReleases of a cluster, or only on those in some namespaces, until ctx ends. The cluster must have the kind. Two of them
-// would be in each other's way.
+// Run reconciles ValdReleases in the given namespaces, or in all if none are given, until ctx is done. The CRD must be
+// installed. Two instances must not watch the same namespace.
 func Run(ctx context.Context, spoke *rest.Config, namespaces ...string) error {
 	chart, err := loadChart()
 	if err != nil {
@@ -60,7 +60,7 @@ func Run(ctx context.Context, spoke *rest.Config, namespaces ...string) error {
 		Cache: cache.Options{DefaultNamespaces: watched},
 	})
 	if err != nil {
-		return fmt.Errorf("making the stand-in's manager: %w", err)
+		return fmt.Errorf("creating the stand-in's manager: %w", err)
 	}
 	releases := &unstructured.Unstructured{}
 	releases.SetGroupVersionKind(Kind)
@@ -72,7 +72,7 @@ func Run(ctx context.Context, spoke *rest.Config, namespaces ...string) error {
 	return mgr.Start(ctx)
 }
 
-// Reconcile makes the Helm release of one ValdRelease, or takes it away.
+// Reconcile installs, upgrades or uninstalls the Helm release of a ValdRelease.
 func (o *operator) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	object := &unstructured.Unstructured{}
 	object.SetGroupVersionKind(Kind)
@@ -87,20 +87,20 @@ func (o *operator) Reconcile(ctx context.Context, request reconcile.Request) (re
 		if err := uninstall(helm, request.Name); err != nil {
 			return reconcile.Result{}, err
 		}
-		return reconcile.Result{}, o.finalize(ctx, object, controllerutil.RemoveFinalizer)
+		return reconcile.Result{}, o.patchFinalizer(ctx, object, controllerutil.RemoveFinalizer)
 	}
-	if err := o.finalize(ctx, object, controllerutil.AddFinalizer); err != nil {
+	if err := o.patchFinalizer(ctx, object, controllerutil.AddFinalizer); err != nil {
 		return reconcile.Result{}, err
 	}
 	values, _, err := unstructured.NestedMap(object.Object, "spec")
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	_, failure := deploy(helm, request.Name, request.Namespace, o.chart, values)
-	return reconcile.Result{}, errors.Join(failure, o.tell(ctx, object, failure))
+	_, deployErr := deploy(helm, request.Name, request.Namespace, o.chart, values)
+	return reconcile.Result{}, errors.Join(deployErr, o.updateStatus(ctx, object, deployErr))
 }
 
-func (o *operator) finalize(ctx context.Context, object *unstructured.Unstructured, change func(client.Object, string) bool) error {
+func (o *operator) patchFinalizer(ctx context.Context, object *unstructured.Unstructured, change func(client.Object, string) bool) error {
 	before := object.DeepCopy()
 	if !change(object, finalizer) {
 		return nil
@@ -108,13 +108,13 @@ func (o *operator) finalize(ctx context.Context, object *unstructured.Unstructur
 	return client.IgnoreNotFound(o.spokeClient.Patch(ctx, object, client.MergeFrom(before)))
 }
 
-// tell sets the conditions that operators of Operator SDK set.
-func (o *operator) tell(ctx context.Context, object *unstructured.Unstructured, failure error) error {
+// updateStatus sets the same conditions as Operator SDK.
+func (o *operator) updateStatus(ctx context.Context, object *unstructured.Unstructured, deployErr error) error {
 	conditions := []any{map[string]any{"type": "Initialized", "status": "True"}}
-	if failure == nil {
+	if deployErr == nil {
 		conditions = append(conditions, map[string]any{"type": "Deployed", "status": "True", "reason": "InstallSuccessful"})
 	} else {
-		conditions = append(conditions, map[string]any{"type": "ReleaseFailed", "status": "True", "reason": "InstallError", "message": failure.Error()})
+		conditions = append(conditions, map[string]any{"type": "ReleaseFailed", "status": "True", "reason": "InstallError", "message": deployErr.Error()})
 	}
 	before := object.DeepCopy()
 	if err := unstructured.SetNestedSlice(object.Object, conditions, "status", "conditions"); err != nil {

@@ -36,20 +36,20 @@ func loadChart() (*chart.Chart, error) {
 	return loader.LoadFiles(files)
 }
 
-// configuration is Helm's own for one namespace.
+// configuration returns a Helm configuration for one namespace.
 func configuration(config *rest.Config, namespace string) (*action.Configuration, error) {
-	none := os.DevNull
+	devNull := os.DevNull
 	flags := genericclioptions.NewConfigFlags(false)
-	flags.Namespace, flags.APIServer, flags.KubeConfig = &namespace, &config.Host, &none
+	flags.Namespace, flags.APIServer, flags.KubeConfig = &namespace, &config.Host, &devNull
 	flags.WrapConfigFn = func(*rest.Config) *rest.Config { return rest.CopyConfig(config) }
-	made := &action.Configuration{}
-	if err := made.Init(flags, namespace, "secret", func(string, ...any) {}); err != nil {
+	helm := &action.Configuration{}
+	if err := helm.Init(flags, namespace, "secret", func(string, ...any) {}); err != nil {
 		return nil, fmt.Errorf("setting up Helm: %w", err)
 	}
-	return made, nil
+	return helm, nil
 }
 
-// deploy makes the release carry what values render. Where that changes nothing, no revision is made.
+// deploy installs or upgrades a release. It creates no revision if the manifest is unchanged.
 func deploy(helm *action.Configuration, name, namespace string, chart *chart.Chart, values map[string]any) (*release.Release, error) {
 	deployed, err := helm.Releases.Deployed(name)
 	if errors.Is(err, driver.ErrNoDeployedReleases) || errors.Is(err, driver.ErrReleaseNotFound) {
