@@ -94,17 +94,17 @@ func isApplied(work *workv1.ManifestWork) bool {
 }
 
 // ReadChunks adjusts an object's feedback for the state of its chunk works. A nil entry is a missing work.
-func ReadChunks(feedback Reading, chunkWorks []*workv1.ManifestWork) Reading {
+func ReadChunks(feedback Feedback, chunkWorks []*workv1.ManifestWork) Feedback {
 	if feedback.State == Unknown && feedback.Reason != ReasonNotApplied && feedback.Reason != ReasonNotProcessed {
 		return feedback
 	}
 	if slices.Contains(chunkWorks, nil) {
-		return Reading{State: Unknown, Reason: ReasonNotDispatched, Revision: feedback.Revision, Message: "a chunk of its content has no ManifestWork yet"}
+		return Feedback{State: Unknown, Reason: ReasonNotDispatched, Revision: feedback.Revision, Message: "a chunk of its content has no ManifestWork yet"}
 	}
 	for _, work := range chunkWorks {
 		applied := meta.FindStatusCondition(work.Status.Conditions, workv1.WorkApplied)
 		if feedback.State != Healthy && feedback.Reason != ReasonNotApplied && applied != nil && applied.Status == metav1.ConditionFalse {
-			return Reading{
+			return Feedback{
 				State: Unknown, Reason: condition.ReasonApplyFailed, Revision: feedback.Revision,
 				Message: "the work agent could not apply a chunk of its content: " + applyError(work, applied),
 			}

@@ -17,9 +17,9 @@ type Dispatcher interface {
 	// or ErrTerminating if the name is taken, and *ClosedError if the cluster accepts no new deliveries.
 	Deliver(ctx context.Context, d Delivery) error
 	// Read returns the cached feedback of a delivery.
-	Read(ctx context.Context, wanted Delivery) (Reading, error)
+	Read(ctx context.Context, wanted Delivery) (Feedback, error)
 	// ReadLive is like Read but bypasses the cache, for a decision that opens a gate.
-	ReadLive(ctx context.Context, wanted Delivery) (Reading, error)
+	ReadLive(ctx context.Context, wanted Delivery) (Feedback, error)
 	// Answers reports whether the cluster has answered a recent heartbeat. Gates require this, because feedback does
 	// not reveal a dead work agent. Without an answer, it sends a heartbeat, whose answer arrives as a work event.
 	Answers(ctx context.Context, cluster string) (bool, error)
@@ -94,7 +94,7 @@ type PostponedError struct {
 	// Until is when to deliver it again.
 	Until time.Time
 	// Reading is the work's feedback under its current signature.
-	Reading Reading
+	Reading Feedback
 }
 
 func (e *PostponedError) Error() string {

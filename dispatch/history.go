@@ -21,9 +21,9 @@ type History struct {
 
 // lostHealthFeedback returns the feedback of a revision that was healthy and no longer is. Every scale-up and eviction
 // causes such a gap.
-func lostHealthFeedback(history History, source Source) Reading {
+func lostHealthFeedback(history History, source Source) Feedback {
 	lostAt, limit := cmp.Or(history.LostAt, source.Now), cmp.Or(history.ProgressDeadline, source.ProgressDeadline)
-	feedback := Reading{
+	feedback := Feedback{
 		State: Unhealthy, Since: lostAt,
 		DetectsCrashes: len(capability.Missing(capability.ClaimOf(source.Cluster), capability.CrashDetection)) == 0,
 	}

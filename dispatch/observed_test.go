@@ -93,7 +93,7 @@ func TestObservedContentIdentity(t *testing.T) {
 // A third-party object's health is unknown until it exists on the cluster, regardless of the Observation's answer.
 func TestReadObserved(t *testing.T) {
 	d := observedDelivery(t, "search-a", 2)
-	read := func(change func(foreign, observation *workv1.ManifestCondition)) Reading {
+	read := func(change func(foreign, observation *workv1.ManifestCondition)) Feedback {
 		work := healthyWork(d)
 		observation := work.Status.ResourceStatus.Manifests[0]
 		observation.ResourceMeta = workv1.ManifestResourceMeta{

@@ -56,8 +56,8 @@ const (
 // feedbackSynced is OCM's manifest condition about feedback; its API has no constant for it.
 const feedbackSynced = "StatusFeedbackSynced"
 
-// Reading is the feedback that a work reports for the desired content.
-type Reading struct {
+// Feedback is the feedback that a work reports for the desired content.
+type Feedback struct {
 	State State
 	// Reason is one of the constants above, or of package condition.
 	Reason string
@@ -95,7 +95,7 @@ type Source struct {
 
 // Read returns the feedback for a desired delivery. The state is Healthy or Unhealthy only if exactly that content is
 // applied at the work's current generation and still exists on a reachable cluster. Otherwise it is Unknown.
-func Read(desired Delivery, source Source) Reading {
+func Read(desired Delivery, source Source) Feedback {
 	work := source.Work
 	if work == nil {
 		return unknown(ReasonNotDispatched, "it has no ManifestWork yet")
@@ -107,7 +107,7 @@ func Read(desired Delivery, source Source) Reading {
 	return feedback
 }
 
-func readWork(desired Delivery, source Source) Reading {
+func readWork(desired Delivery, source Source) Feedback {
 	work := source.Work
 	switch {
 	case work.Labels[OwnerUIDLabel] != string(desired.Owner.UID):
@@ -179,7 +179,7 @@ func (c *Content) detailsCommand(cluster string) string {
 
 // unreachableFeedback returns Unknown feedback and true if the cluster is unreachable. A work's status outlives the
 // agents that wrote it, so it cannot be trusted then.
-func unreachableFeedback(name string, source Source) (Reading, bool) {
+func unreachableFeedback(name string, source Source) (Feedback, bool) {
 	switch {
 	case source.Cluster == nil:
 		return unknown(ReasonClusterGone, "ManagedCluster "+name+" does not exist"), true
@@ -190,12 +190,12 @@ func unreachableFeedback(name string, source Source) (Reading, bool) {
 	case !meta.IsStatusConditionTrue(source.Addon.Status.Conditions, addonv1alpha1.ManagedClusterAddOnConditionAvailable):
 		return unknown(ReasonAddonUnavailable, "the agent on cluster "+name+" is not available, so its last feedback may be outdated"), true
 	}
-	return Reading{}, false
+	return Feedback{}, false
 }
 
 // Unavailable returns Unknown feedback and true if the cluster is unreachable. It uses only source.Cluster and
 // source.Addon.
-func Unavailable(cluster string, source Source) (Reading, bool) {
+func Unavailable(cluster string, source Source) (Feedback, bool) {
 	return unreachableFeedback(cluster, source)
 }
 
@@ -204,7 +204,7 @@ func notEnabled(cluster string) string {
 }
 
 // notApplied returns Unknown feedback and true unless the work's current generation is known to be on the spoke.
-func notApplied(work *workv1.ManifestWork, manifest *workv1.ManifestCondition) (Reading, bool) {
+func notApplied(work *workv1.ManifestWork, manifest *workv1.ManifestCondition) (Feedback, bool) {
 	if manifest == nil {
 		return unknown(ReasonNotApplied, "the work agent has not applied it yet"), true
 	}
@@ -224,7 +224,7 @@ func notApplied(work *workv1.ManifestWork, manifest *workv1.ManifestCondition) (
 	if available.Status != metav1.ConditionTrue {
 		return unknown(ReasonNotAvailable, "the object is not on the cluster, or cannot be read there"), true
 	}
-	return Reading{}, false
+	return Feedback{}, false
 }
 
 // applyError returns the error of the first manifest that failed to apply. The work-level condition has only a generic
@@ -239,7 +239,7 @@ func applyError(work *workv1.ManifestWork, workApplied *metav1.Condition) string
 }
 
 // readFeedback reads the health boolean, whose name includes the revision.
-func readFeedback(work *workv1.ManifestWork, manifest *workv1.ManifestCondition, history History, source Source) Reading {
+func readFeedback(work *workv1.ManifestWork, manifest *workv1.ManifestCondition, history History, source Source) Feedback {
 	revision := Revision(work)
 	synced := meta.FindStatusCondition(manifest.Conditions, feedbackSynced)
 	if synced != nil && synced.Status == metav1.ConditionFalse {
@@ -260,8 +260,8 @@ func readFeedback(work *workv1.ManifestWork, manifest *workv1.ManifestCondition,
 	return unknown(ReasonNotProcessed, "delivered, but its health is not known yet: the agent is reconciling it, or it is waiting for something")
 }
 
-func healthFeedback(healthy bool, synced *metav1.Condition, manifest *workv1.ManifestCondition, source Source) Reading {
-	feedback := Reading{State: Healthy, Reason: condition.ReasonHealthy}
+func healthFeedback(healthy bool, synced *metav1.Condition, manifest *workv1.ManifestCondition, source Source) Feedback {
+	feedback := Feedback{State: Healthy, Reason: condition.ReasonHealthy}
 	if synced != nil {
 		feedback.Since = synced.LastTransitionTime.Time
 	}
@@ -301,6 +301,11 @@ func observedAt(c *metav1.Condition, generation int64) bool {
 	return c != nil && c.ObservedGeneration == generation
 }
 
-func unknown(reason, message string) Reading {
-	return Reading{State: Unknown, Reason: reason, Message: message}
+func unknown(reason, message string) Feedback {
+	return Feedback{State: Unknown, Reason: reason, Message: message}
 }
+
+// Reading is the former name of Feedback.
+//
+// Deprecated: use Feedback.
+type Reading = Feedback

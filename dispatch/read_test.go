@@ -111,7 +111,7 @@ func TestReadReportsProgressDeadline(t *testing.T) {
 	work := healthyWork(d)
 	work.Status.ResourceStatus.Manifests[0].StatusFeedbacks.Values[0].Value.Boolean = &no
 	got := Read(d, Source{Work: work, Cluster: availableCluster("dev-eu"), Addon: availableAddon("dev-eu"), Now: noon, ProgressDeadline: 10 * time.Minute})
-	want := Reading{State: Unhealthy, Reason: condition.ReasonProgressing, Message: got.Message, Revision: revision, Since: noon, Deadline: noon.Add(10 * time.Minute)}
+	want := Feedback{State: Unhealthy, Reason: condition.ReasonProgressing, Message: got.Message, Revision: revision, Since: noon, Deadline: noon.Add(10 * time.Minute)}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}

@@ -21,7 +21,7 @@ func (p *pass) setRun(run workflow.Run) {
 		redactRun(&run, p.resolved)
 	}
 	p.lifecycle.run = &run
-	p.lifecycle.state = run.Over(p.lifecycle.state)
+	p.lifecycle.state = run.Overlay(p.lifecycle.state)
 }
 
 // redactRun removes Secret values from a run. It replaces maps instead of modifying them, since the engine shares them.

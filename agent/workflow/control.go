@@ -111,7 +111,7 @@ func restartedAt(next Run, index int) Run {
 			delete(next.Variables, variable)
 		}
 	}
-	next.Leftover = append(next.Leftover, GivenUp(next.Steps[index:])...)
+	next.Leftover = append(next.Leftover, AbandonedJobs(next.Steps[index:])...)
 	if index < len(next.Steps) {
 		next.Element = next.Steps[index].Element
 	}
@@ -135,7 +135,7 @@ func Terminate(run Run, now metav1.Time) (Run, error) {
 			step.FinishedAt, step.RetryAt, step.Notes = &now, nil, nil
 		}
 	}
-	next.Leftover = append(next.Leftover, GivenUp(next.Steps)...)
+	next.Leftover = append(next.Leftover, AbandonedJobs(next.Steps)...)
 	next.Suspended, next.Phase, next.Message, next.FinishedAt = false, PhaseTerminated, "Terminated by a user.", &now
 	next.AwaitsConfirmation = false
 	return next, nil

@@ -141,7 +141,7 @@ type StepStatus struct {
 func Begin(last *Run, changeID string, kind Kind, now metav1.Time) Run {
 	run := Run{ChangeID: changeID, Kind: kind, Phase: PhaseRunning, StartedAt: now}
 	if last != nil {
-		run.Leftover = append(slices.Clone(last.Leftover), GivenUp(last.Steps)...)
+		run.Leftover = append(slices.Clone(last.Leftover), AbandonedJobs(last.Steps)...)
 	}
 	return run
 }
@@ -169,8 +169,8 @@ func (s *StepStatus) Finished() bool {
 // JobID identifies the Job of a step: by the step's ID, or by NAMESPACE/ID in another namespace.
 func (s *StepStatus) JobID() string { return path.Join(s.JobNamespace, s.ID) }
 
-// GivenUp returns the Job IDs of abandoned steps whose Job may still be running.
-func GivenUp(steps []StepStatus) []string {
+// AbandonedJobs returns the Job IDs of abandoned steps whose Job may still be running.
+func AbandonedJobs(steps []StepStatus) []string {
 	var ids []string
 	for i := range steps {
 		step := &steps[i]
@@ -214,8 +214,8 @@ func (r *Run) Redact(rewrite func(message string) string) {
 	}
 }
 
-// Over returns state, the context.workflow of earlier changes, overlaid with the keys that this run has set.
-func (r *Run) Over(state map[string]any) map[string]any {
+// Overlay returns state, the context.workflow of earlier changes, overlaid with the keys that this run has set.
+func (r *Run) Overlay(state map[string]any) map[string]any {
 	merged := maps.Clone(state)
 	if merged == nil {
 		merged = map[string]any{}
@@ -227,3 +227,13 @@ func (r *Run) Over(state map[string]any) map[string]any {
 	}
 	return merged
 }
+
+// GivenUp is the former name of AbandonedJobs.
+//
+// Deprecated: use AbandonedJobs.
+func GivenUp(steps []StepStatus) []string { return AbandonedJobs(steps) }
+
+// Over is the former name of Overlay.
+//
+// Deprecated: use Overlay.
+func (r *Run) Over(state map[string]any) map[string]any { return r.Overlay(state) }

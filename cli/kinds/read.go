@@ -48,11 +48,11 @@ func (k Kind) Get(ctx context.Context, cluster client.Reader, key client.ObjectK
 	return nil
 }
 
-// Tell is called for each change of an object.
-type Tell func(watch.EventType, *unstructured.Unstructured) error
+// EventHandler is called for each change of an object.
+type EventHandler func(watch.EventType, *unstructured.Unstructured) error
 
 // Watch calls notify for each change after a resource version, until ctx is done or notify fails.
-func (k Kind) Watch(ctx context.Context, cluster client.WithWatch, key client.ObjectKey, version string, notify Tell) error {
+func (k Kind) Watch(ctx context.Context, cluster client.WithWatch, key client.ObjectKey, version string, notify EventHandler) error {
 	source := &cache.ListWatch{WatchFuncWithContext: func(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
 		listOptions := options(key)
 		listOptions.Raw = &o
@@ -126,3 +126,8 @@ func (k Kind) explain(err error) error {
 
 // IsMissing reports whether err means that the cluster does not serve the kind.
 func IsMissing(err error) bool { return meta.IsNoMatchError(err) }
+
+// Tell is the former name of EventHandler.
+//
+// Deprecated: use EventHandler.
+type Tell = EventHandler

@@ -12,16 +12,16 @@ import (
 )
 
 // parameterRefs returns the references of a definition to its own parameters.
-func (d *parsedDefinition) parameterRefs(texts []*ast.File) []cue.Reading {
-	var found []cue.Reading
+func (d *parsedDefinition) parameterRefs(texts []*ast.File) []cue.SelectorChain {
+	var found []cue.SelectorChain
 	for _, file := range d.files(texts) {
 		for _, name := range []string{plural, singular} {
-			found = append(found, cue.ReadingsOf(name, file)...)
+			found = append(found, cue.SelectorChainsOf(name, file)...)
 		}
 		if d.kind != kindComponent { // a trait's context has the component's parameters
 			continue
 		}
-		for _, ref := range cue.ReadingsOf("context", file) {
+		for _, ref := range cue.SelectorChainsOf("context", file) {
 			if len(ref.Path) == 0 || ref.Path[0] == plural || ref.Path[0] == singular {
 				ref.Path = ref.Path[min(1, len(ref.Path)):]
 				found = append(found, ref)
@@ -67,10 +67,10 @@ func (d *parsedDefinition) statusTexts(root cuelang.Value) []*ast.File {
 }
 
 // componentParameterRefs returns the references of a trait to its component's parameters.
-func (d *parsedDefinition) componentParameterRefs() []cue.Reading {
-	var found []cue.Reading
+func (d *parsedDefinition) componentParameterRefs() []cue.SelectorChain {
+	var found []cue.SelectorChain
 	for _, form := range d.forms {
-		for _, ref := range cue.ReadingsOf("context", form.Syntax) {
+		for _, ref := range cue.SelectorChainsOf("context", form.Syntax) {
 			if len(ref.Path) > 0 && (ref.Path[0] == plural || ref.Path[0] == singular) {
 				ref.Path = ref.Path[1:]
 				found = append(found, ref)

@@ -21,7 +21,7 @@ func constrain(schema *Schema, expression ast.Expr) {
 			constrain(schema, node.Y)
 			return
 		}
-		schema.Comment = cue.Spell(node)
+		schema.Comment = cue.FormatLine(node)
 	case *ast.UnaryExpr:
 		constrainBy(schema, node)
 	case *ast.CallExpr:
@@ -58,7 +58,7 @@ func constrainBy(schema *Schema, node *ast.UnaryExpr) {
 	case token.NEQ:
 		schema.Not = &Schema{Const: operand}
 	default:
-		schema.Comment = cue.Spell(node)
+		schema.Comment = cue.FormatLine(node)
 	}
 }
 
@@ -68,11 +68,11 @@ func constrainByCall(schema *Schema, call *ast.CallExpr) {
 		"strings.MinRunes": &schema.MinLength, "strings.MaxRunes": &schema.MaxLength, "list.MinItems": &schema.MinItems,
 		"list.MaxItems": &schema.MaxItems, "math.MultipleOf": &schema.MultipleOf,
 	}
-	if limit := limits[cue.Spell(call.Fun)]; limit != nil && len(call.Args) == 1 {
+	if limit := limits[cue.FormatLine(call.Fun)]; limit != nil && len(call.Args) == 1 {
 		*limit = json.Number(constant(call.Args[0]))
 		return
 	}
-	schema.Comment = cue.Spell(call)
+	schema.Comment = cue.FormatLine(call)
 }
 
 // constrainBySize restores bounds that CUE folds into a type: int & >=1 & <=65535 becomes uint16 & >=1.
@@ -130,7 +130,7 @@ func plainNumber(node *ast.BasicLit) json.RawMessage {
 func patternOf(expression ast.Expr) string {
 	var text string
 	if encoded := constant(expression); encoded == nil || json.Unmarshal(encoded, &text) != nil {
-		return cue.Spell(expression)
+		return cue.FormatLine(expression)
 	}
 	return text
 }

@@ -116,7 +116,7 @@ func defaultSource(value cuelang.Value) string {
 	text := ""
 	ast.Walk(value.Syntax(cuelang.Raw()), func(node ast.Node) bool {
 		if unary, ok := node.(*ast.UnaryExpr); ok && unary.Op == token.MUL && text == "" {
-			text = cue.Spell(unary.X)
+			text = cue.FormatLine(unary.X)
 		}
 		return text == ""
 	}, nil)

@@ -60,9 +60,9 @@ func checkCycle(src *parsedDefinition) []cue.Problem {
 			}
 		}
 	}
-	cycle := cue.FindCircle(reads)
+	cycle := cue.FindCycle(reads)
 	if cycle == nil {
 		return nil
 	}
-	return []cue.Problem{{Position: positions[cycle[0]], Path: cycle[0], Message: cue.CircleMessage(cycle)}}
+	return []cue.Problem{{Position: positions[cycle[0]], Path: cycle[0], Message: cue.CycleMessage(cycle)}}
 }

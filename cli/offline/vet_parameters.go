@@ -53,7 +53,7 @@ func (v *vetter) parametersRead(def vetTarget, texts []*ast.File) (read map[stri
 		read[ref.Path[0]] = true
 	}
 	for _, decl := range def.declarationsOf() {
-		for _, mentioned := range cue.Readings(decl) {
+		for _, mentioned := range cue.SelectorChains(decl) {
 			read[mentioned.Name] = true
 		}
 	}

@@ -41,7 +41,7 @@ func (v *vetter) checkStatusReads(src *parsedDefinition, outputs *outputList, ow
 	fromTraits, all := v.outputsOfTraits()
 	var problems []cue.Problem
 	for _, form := range src.forms {
-		for _, ref := range cue.ReadingsOf("context", form.Syntax) {
+		for _, ref := range cue.SelectorChainsOf("context", form.Syntax) {
 			if len(ref.Path) < 2 || ref.Path[0] != "status" && (ref.Path[0] != "outputs" || src.kind != kindComponent) {
 				continue
 			}
@@ -104,7 +104,7 @@ func checkPolicy(src *parsedDefinition) []cue.Problem {
 	}
 	var problems []cue.Problem
 	for _, text := range src.statusTexts(root) {
-		for _, ref := range cue.ReadingsOf("context", text) {
+		for _, ref := range cue.SelectorChainsOf("context", text) {
 			if len(ref.Path) < 2 || ref.Path[0] != "outputs" || objects.values[ref.Path[1]] != nil {
 				continue
 			}

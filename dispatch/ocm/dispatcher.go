@@ -220,7 +220,7 @@ func (p *Dispatcher) put(ctx context.Context, packed *unstructured.Unstructured,
 }
 
 // Read returns the cached feedback of a delivery.
-func (p *Dispatcher) Read(ctx context.Context, desired dispatch.Delivery) (dispatch.Reading, error) {
+func (p *Dispatcher) Read(ctx context.Context, desired dispatch.Delivery) (dispatch.Feedback, error) {
 	work, err := getWork(ctx, p.hubClient, types.NamespacedName{Namespace: desired.Cluster, Name: desired.Content.WorkName()})
 	if err != nil || work == nil {
 		return dispatch.Read(desired, dispatch.Source{}), err
@@ -231,7 +231,7 @@ func (p *Dispatcher) Read(ctx context.Context, desired dispatch.Delivery) (dispa
 // ReadLive is like Read but reads the work from the API server, for a decision that opens a gate. Cluster availability
 // still comes from the cache: it lags by minutes anyway, and Answers checks liveness. A gate does not wait for a key
 // rotation.
-func (p *Dispatcher) ReadLive(ctx context.Context, desired dispatch.Delivery) (dispatch.Reading, error) {
+func (p *Dispatcher) ReadLive(ctx context.Context, desired dispatch.Delivery) (dispatch.Feedback, error) {
 	work, err := getWork(ctx, p.hubReader, types.NamespacedName{Namespace: desired.Cluster, Name: desired.Content.WorkName()})
 	if err != nil || work == nil {
 		return dispatch.Read(desired, dispatch.Source{}), err
@@ -243,18 +243,18 @@ func (p *Dispatcher) ReadLive(ctx context.Context, desired dispatch.Delivery) (d
 }
 
 // readWork reads a work that should be signed in an epoch.
-func (p *Dispatcher) readWork(ctx context.Context, desired dispatch.Delivery, work *workv1.ManifestWork, epoch string) (_ dispatch.Reading, err error) {
+func (p *Dispatcher) readWork(ctx context.Context, desired dispatch.Delivery, work *workv1.ManifestWork, epoch string) (_ dispatch.Feedback, err error) {
 	desired.ShareDefinitions = sharesDefinitions(work)
 	source := dispatch.Source{Work: work, SigningEpoch: epoch, Now: p.now(), ProgressDeadline: p.deadline, Stale: p.written.AheadOf(work)}
 	if source.Cluster, err = get(ctx, p.hubClient, types.NamespacedName{Name: work.Namespace}, &clusterv1.ManagedCluster{}); err != nil {
-		return dispatch.Reading{}, fmt.Errorf("reading ManagedCluster %s: %w", work.Namespace, err)
+		return dispatch.Feedback{}, fmt.Errorf("reading ManagedCluster %s: %w", work.Namespace, err)
 	}
 	if source.Addon, err = p.addonOf(ctx, work.Namespace); err != nil {
-		return dispatch.Reading{}, err
+		return dispatch.Feedback{}, err
 	}
 	chunkWorks, err := p.chunkWorks(ctx, desired)
 	if err != nil {
-		return dispatch.Reading{}, err
+		return dispatch.Feedback{}, err
 	}
 	feedback := dispatch.ReadChunks(dispatch.Read(desired, source), chunkWorks)
 	if feedback.State == dispatch.Healthy { // health is bound to one write, so both agents have been alive since that write

@@ -32,13 +32,13 @@ func queryDelivery(addon *addonv1alpha1.ManagedClusterAddOn, query *dispatch.Con
 
 // IsUnused queries whether a cluster whose addon is being disabled has no Components left, from users or from the hub.
 // The feedback is Unknown until the answer arrives as an event of the query's work.
-func (p *Dispatcher) IsUnused(ctx context.Context, addon *addonv1alpha1.ManagedClusterAddOn) (dispatch.Reading, error) {
+func (p *Dispatcher) IsUnused(ctx context.Context, addon *addonv1alpha1.ManagedClusterAddOn) (dispatch.Feedback, error) {
 	query, err := newQuery(addon, corev1alpha1.QuestionUnused, addon.DeletionTimestamp.Time)
 	if err != nil {
-		return dispatch.Reading{}, err
+		return dispatch.Feedback{}, err
 	}
 	if err := p.deliver(ctx, *query, func() error { return nil }); err != nil {
-		return dispatch.Reading{}, err
+		return dispatch.Feedback{}, err
 	}
 	return p.ReadLive(ctx, *query)
 }

@@ -13,7 +13,7 @@ import (
 
 // Unreachable returns the feedback for a new delivery to a cluster that is unavailable or accepts no new deliveries. It
 // returns nil for other clusters.
-func (p *Dispatcher) Unreachable(ctx context.Context, cluster string) (_ *dispatch.Reading, err error) {
+func (p *Dispatcher) Unreachable(ctx context.Context, cluster string) (_ *dispatch.Feedback, err error) {
 	var source dispatch.Source
 	if source.Cluster, err = get(ctx, p.hubClient, types.NamespacedName{Name: cluster}, &clusterv1.ManagedCluster{}); err != nil {
 		return nil, fmt.Errorf("reading ManagedCluster %s: %w", cluster, err)
@@ -22,7 +22,7 @@ func (p *Dispatcher) Unreachable(ctx context.Context, cluster string) (_ *dispat
 		return nil, err
 	}
 	if closed := (*dispatch.ClosedError)(nil); errors.As(dispatch.CheckOpen(cluster, source.Addon), &closed) {
-		return &dispatch.Reading{State: dispatch.Unknown, Reason: closed.Reason, Message: closed.Message}, nil
+		return &dispatch.Feedback{State: dispatch.Unknown, Reason: closed.Reason, Message: closed.Message}, nil
 	}
 	if feedback, ok := dispatch.Unavailable(cluster, source); ok {
 		return &feedback, nil

@@ -62,7 +62,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if !app.DeletionTimestamp.IsZero() {
 		return r.reconcileDelete(ctx, app)
 	}
-	if err := r.writer.Keep(ctx, app); err != nil {
+	if err := r.writer.AddFinalizer(ctx, app); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
 	var failure error
@@ -185,7 +185,7 @@ func (r *Reconciler) deliver(
 
 // reconcileDelete withdraws all works, and removes the finalizer once they are confirmed gone.
 func (r *Reconciler) reconcileDelete(ctx context.Context, app *corev1alpha1.Application) (ctrl.Result, error) {
-	if !r.writer.IsKept(app) {
+	if !r.writer.HasFinalizer(app) {
 		return ctrl.Result{}, r.endDiagnosis(ctx, client.ObjectKeyFromObject(app))
 	}
 	fleet, err := rollout.ReadFleet(ctx, r.hubClient, app.Namespace)
@@ -219,7 +219,7 @@ func (r *Reconciler) reconcileDelete(ctx context.Context, app *corev1alpha1.Appl
 		return ctrl.Result{}, err
 	}
 	r.memory.Forget(app.UID)
-	return owner.RequeueOnConflict(r.writer.Release(ctx, app))
+	return owner.RequeueOnConflict(r.writer.RemoveFinalizer(ctx, app))
 }
 
 // writeStatus adds the delivery summary and writes the status. If the write is deferred, it returns the delay.

@@ -30,7 +30,7 @@ import (
 func TestIncrementalTallyMatchesFullTally(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 0))
 	phases := []rollout.Phase{rollout.Waiting, rollout.Progressing, rollout.Succeeded, rollout.Failed, rollout.Offline, rollout.Blocked}
-	samples := []dispatch.Reading{
+	samples := []dispatch.Feedback{
 		newFeedback(dispatch.Healthy, condition.ReasonHealthy), newFeedback(dispatch.Unhealthy, condition.ReasonProgressing),
 		newFeedback(dispatch.Unknown, condition.ReasonWaitingForRollout), newFeedback(dispatch.Unknown, condition.ReasonClaimed),
 		newFeedback(dispatch.Unknown, dispatch.ReasonAgentOutdated), newFeedback(dispatch.Unknown, condition.ReasonWaitingForDependency),
@@ -69,7 +69,7 @@ func TestStatusReportsBlockedCluster(t *testing.T) {
 	blocked.Blocked = true
 	next := nextStatus(&corev1alpha1.Application{}, reconcileResult{clusters: 2, revision: 3, progress: rollout.Progress{
 		Members:   []rollout.Member{{Cluster: "a", Phase: rollout.Succeeded}, {Cluster: "b", Phase: rollout.Blocked}},
-		Standings: []rollout.Standing{statusOn("a", "web", newFeedback(dispatch.Healthy, condition.ReasonHealthy)), blocked},
+		Standings: []rollout.ObjectStatus{statusOn("a", "web", newFeedback(dispatch.Healthy, condition.ReasonHealthy)), blocked},
 	}})
 	if want := (corev1alpha1.ApplicationRollout{Revision: 3, StableRevision: 3, Updated: 1, Healthy: 1, Waiting: 1}); !cmp.Equal(*next.Rollout, want) {
 		t.Errorf("the rollout is %+v", *next.Rollout)

@@ -75,7 +75,7 @@ func (r *Reconciler) reconcileChanges(ctx context.Context, app *corev1alpha1.App
 		member := result.progress.Members[i]
 		fails, failed := member.Phase == rollout.Failed, result.tally.clusters[member.Cluster].phase == rollout.Failed
 		failuresChanged = failuresChanged || fails && !failed || failed && !fails && result.rollback.refused != ""
-		result.tally.set(member.Cluster, member.Phase, result.progress.StandingsOf(i))
+		result.tally.set(member.Cluster, member.Phase, result.progress.ObjectStatusesOf(i))
 	}
 	if failuresChanged || result.progress.Stopped != wasStopped {
 		return nil // it may have to be rolled back, or a refused rollback is no longer needed

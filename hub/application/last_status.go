@@ -22,9 +22,9 @@ func lastStatus(status *corev1alpha1.ApplicationStatus) rollout.LastStatus {
 	isComplete := int(status.Counts.Desired-status.Counts.Healthy) <= len(listed) || len(listed) > 0 && class.Of(listed[len(listed)-1].Reason) == class.Waiting
 	last := rollout.LastStatus{Revision: strconv.FormatInt(revision, 10), OthersWereHealthy: isComplete || status.Rollout.Failed == 0}
 	for _, entry := range listed {
-		last.Unhealthy = append(last.Unhealthy, rollout.Standing{
+		last.Unhealthy = append(last.Unhealthy, rollout.ObjectStatus{
 			Object: entry.Component, Cluster: entry.Cluster, WasHealthy: entry.WasHealthy,
-			Reading: dispatch.Reading{Reason: entry.Reason, Revision: entry.Revision},
+			Reading: dispatch.Feedback{Reason: entry.Reason, Revision: entry.Revision},
 		})
 	}
 	return last

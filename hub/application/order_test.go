@@ -47,9 +47,9 @@ func (c sharedDispatcher) OwnedOn(ctx context.Context, owner dispatch.Owner, clu
 	return ownedBy(owner, works), err
 }
 
-func (c sharedDispatcher) Unreachable(_ context.Context, cluster string) (*dispatch.Reading, error) {
+func (c sharedDispatcher) Unreachable(_ context.Context, cluster string) (*dispatch.Feedback, error) {
 	if c.Down[cluster] {
-		return &dispatch.Reading{State: dispatch.Unknown, Reason: dispatch.ReasonClusterUnavailable}, nil
+		return &dispatch.Feedback{State: dispatch.Unknown, Reason: dispatch.ReasonClusterUnavailable}, nil
 	}
 	return nil, nil
 }

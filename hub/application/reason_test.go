@@ -16,7 +16,7 @@ import (
 
 func TestStatusOfEachReason(t *testing.T) {
 	classtest.Check(t, "severity", func(reason string) string {
-		return strconv.Itoa(severity(&rollout.Standing{Reading: dispatch.Reading{Reason: reason}}))
+		return strconv.Itoa(severity(&rollout.ObjectStatus{Reading: dispatch.Feedback{Reason: reason}}))
 	})
 	classtest.Check(t, "ready", func(reason string) string {
 		status := corev1alpha1.ApplicationStatus{

@@ -15,7 +15,7 @@ import (
 
 func TestKstatus(t *testing.T) {
 	delivered := func(state dispatch.State, reason string) reconcileResult {
-		return reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", newFeedback(state, reason))}}}
+		return reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.ObjectStatus{statusOn("a", "web", newFeedback(state, reason))}}}
 	}
 	app := &corev1alpha1.Application{}
 	for i, step := range []struct {

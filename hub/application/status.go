@@ -118,7 +118,7 @@ func count(result reconcileResult) corev1alpha1.ApplicationCounts {
 }
 
 // dispatched reports whether the work carries the desired content.
-func dispatched(feedback dispatch.Reading) bool {
+func dispatched(feedback dispatch.Feedback) bool {
 	switch feedback.Reason {
 	case dispatch.ReasonNotDispatched, dispatch.ReasonTerminating, dispatch.ReasonAddonNotEnabled, condition.ReasonClaimed,
 		condition.ReasonWaitingForDependency, condition.ReasonWaitingForRollout, condition.ReasonDispatchFailed, dispatch.ReasonAgentOutdated:
@@ -130,7 +130,7 @@ func dispatched(feedback dispatch.Reading) bool {
 const maxSeverity = 5
 
 // severity ranks unhealthy objects, with failures above progress.
-func severity(status *rollout.Standing) int {
+func severity(status *rollout.ObjectStatus) int {
 	if status.Blocked {
 		return 4
 	}

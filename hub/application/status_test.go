@@ -14,12 +14,12 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func newFeedback(state dispatch.State, reason string) dispatch.Reading {
-	return dispatch.Reading{State: state, Reason: reason, Message: "says " + reason}
+func newFeedback(state dispatch.State, reason string) dispatch.Feedback {
+	return dispatch.Feedback{State: state, Reason: reason, Message: "says " + reason}
 }
 
-func statusOn(cluster, component string, feedback dispatch.Reading) rollout.Standing {
-	return rollout.Standing{Cluster: cluster, Object: component, Reading: feedback}
+func statusOn(cluster, component string, feedback dispatch.Feedback) rollout.ObjectStatus {
+	return rollout.ObjectStatus{Cluster: cluster, Object: component, Reading: feedback}
 }
 
 func TestReadyReportsWorstProblem(t *testing.T) {
@@ -30,20 +30,20 @@ func TestReadyReportsWorstProblem(t *testing.T) {
 		status metav1.ConditionStatus
 		reason string
 	}{
-		"AllHealthy": {reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", healthy), statusOn("b", "web", healthy)}}}, metav1.ConditionTrue, condition.ReasonReady},
-		"OneNotProcessed": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", healthy), statusOn("a", "db", newFeedback(dispatch.Unknown, dispatch.ReasonNotProcessed))}}},
+		"AllHealthy": {reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.ObjectStatus{statusOn("a", "web", healthy), statusOn("b", "web", healthy)}}}, metav1.ConditionTrue, condition.ReasonReady},
+		"OneNotProcessed": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.ObjectStatus{statusOn("a", "web", healthy), statusOn("a", "db", newFeedback(dispatch.Unknown, dispatch.ReasonNotProcessed))}}},
 			metav1.ConditionFalse, condition.ReasonProgressing},
-		"OneUnhealthy": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", newFeedback(dispatch.Unhealthy, condition.ReasonProgressing))}}},
+		"OneUnhealthy": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.ObjectStatus{statusOn("a", "web", newFeedback(dispatch.Unhealthy, condition.ReasonProgressing))}}},
 			metav1.ConditionFalse, condition.ReasonProgressing},
-		"OneTooLong": {reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", newFeedback(dispatch.Unknown, dispatch.ReasonClusterUnavailable)),
+		"OneTooLong": {reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.ObjectStatus{statusOn("a", "web", newFeedback(dispatch.Unknown, dispatch.ReasonClusterUnavailable)),
 			statusOn("b", "web", newFeedback(dispatch.Unhealthy, condition.ReasonProgressDeadlineExceeded))}}}, metav1.ConditionFalse, condition.ReasonProgressDeadlineExceeded},
-		"Claimed": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", newFeedback(dispatch.Unknown, condition.ReasonClaimed)),
+		"Claimed": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.ObjectStatus{statusOn("a", "web", newFeedback(dispatch.Unknown, condition.ReasonClaimed)),
 			statusOn("a", "db", newFeedback(dispatch.Unhealthy, condition.ReasonProgressDeadlineExceeded))}}}, metav1.ConditionFalse, condition.ReasonClaimed},
-		"ClusterDown": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", newFeedback(dispatch.Unknown, dispatch.ReasonClusterUnavailable))}}}, metav1.ConditionUnknown, dispatch.ReasonClusterUnavailable},
-		"WriteFailed": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", newFeedback(dispatch.Unknown, condition.ReasonDispatchFailed))}}}, metav1.ConditionFalse, condition.ReasonDispatchFailed},
+		"ClusterDown": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.ObjectStatus{statusOn("a", "web", newFeedback(dispatch.Unknown, dispatch.ReasonClusterUnavailable))}}}, metav1.ConditionUnknown, dispatch.ReasonClusterUnavailable},
+		"WriteFailed": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.ObjectStatus{statusOn("a", "web", newFeedback(dispatch.Unknown, condition.ReasonDispatchFailed))}}}, metav1.ConditionFalse, condition.ReasonDispatchFailed},
 		"NoClusters":  {reconcileResult{misplaced: misplaced}, metav1.ConditionFalse, condition.ReasonNoClusters},
 		"Rejected":    {reconcileResult{rejected: &problem{Reason: condition.ReasonInvalidProperties, Message: "no"}}, metav1.ConditionFalse, condition.ReasonInvalidProperties},
-		"ClusterGoneOfTwo": {reconcileResult{misplaced: &rollout.Problem{Reason: condition.ReasonUnknownCluster, Message: "gone"}, clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", healthy)}}},
+		"ClusterGoneOfTwo": {reconcileResult{misplaced: &rollout.Problem{Reason: condition.ReasonUnknownCluster, Message: "gone"}, clusters: 1, progress: rollout.Progress{Standings: []rollout.ObjectStatus{statusOn("a", "web", healthy)}}},
 			metav1.ConditionFalse, condition.ReasonUnknownCluster},
 	}
 	for name, c := range cases {
@@ -72,7 +72,7 @@ func TestRejectionKeepsAcceptedState(t *testing.T) {
 }
 
 func TestStatusIsBounded(t *testing.T) {
-	var statuses []rollout.Standing
+	var statuses []rollout.ObjectStatus
 	for i := range 1000 {
 		statuses = append(statuses, statusOn(fmt.Sprintf("c%04d", i), "web", newFeedback(dispatch.Unknown, dispatch.ReasonNotProcessed)))
 	}
@@ -87,7 +87,7 @@ func TestStatusIsBounded(t *testing.T) {
 }
 
 func TestWaitingComponentsAreCountedSeparately(t *testing.T) {
-	statuses := []rollout.Standing{
+	statuses := []rollout.ObjectStatus{
 		statusOn("a", "web", newFeedback(dispatch.Unknown, dispatch.ReasonNotProcessed)), statusOn("b", "web", newFeedback(dispatch.Unknown, condition.ReasonWaitingForRollout)),
 		statusOn("a", "db", newFeedback(dispatch.Healthy, "")), statusOn("b", "db", newFeedback(dispatch.Healthy, "")),
 	}
@@ -103,9 +103,9 @@ func TestWaitingComponentsAreCountedSeparately(t *testing.T) {
 
 func TestOnlyCountChangesAreDeferred(t *testing.T) {
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
-	noneHealthy := nextStatus(app, reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "w", newFeedback(dispatch.Unknown, "X")), statusOn("b", "w", newFeedback(dispatch.Unknown, "X"))}}})
-	oneHealthy := nextStatus(app, reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "w", newFeedback(dispatch.Healthy, "")), statusOn("b", "w", newFeedback(dispatch.Unknown, "X"))}}})
-	allHealthy := nextStatus(app, reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "w", newFeedback(dispatch.Healthy, "")), statusOn("b", "w", newFeedback(dispatch.Healthy, ""))}}})
+	noneHealthy := nextStatus(app, reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.ObjectStatus{statusOn("a", "w", newFeedback(dispatch.Unknown, "X")), statusOn("b", "w", newFeedback(dispatch.Unknown, "X"))}}})
+	oneHealthy := nextStatus(app, reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.ObjectStatus{statusOn("a", "w", newFeedback(dispatch.Healthy, "")), statusOn("b", "w", newFeedback(dispatch.Unknown, "X"))}}})
+	allHealthy := nextStatus(app, reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.ObjectStatus{statusOn("a", "w", newFeedback(dispatch.Healthy, "")), statusOn("b", "w", newFeedback(dispatch.Healthy, ""))}}})
 	if significant(noneHealthy, oneHealthy) {
 		t.Error("one more healthy cluster of several is written immediately")
 	}

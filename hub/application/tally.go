@@ -26,7 +26,7 @@ type tally struct {
 type clusterTally struct {
 	phase rollout.Phase
 	// statuses are shared with the progress. The other fields keep what was counted when those change.
-	statuses   []rollout.Standing
+	statuses   []rollout.ObjectStatus
 	counts     corev1alpha1.ApplicationCounts
 	severities [maxSeverity + 1]bool
 	obstacle   int
@@ -36,7 +36,7 @@ type clusterTally struct {
 var obstacles = [...]string{condition.ReasonWaitingForDependency, condition.ReasonWaitingForRollout, dispatch.ReasonAgentOutdated, condition.ReasonClaimed}
 
 func newTally(progress rollout.Progress) *tally {
-	statuses := make(map[string][]rollout.Standing, len(progress.Members))
+	statuses := make(map[string][]rollout.ObjectStatus, len(progress.Members))
 	for rest := progress.Standings; len(rest) > 0; {
 		name, end := rest[0].Cluster, 1
 		for end < len(rest) && rest[end].Cluster == name {
@@ -61,7 +61,7 @@ func newTally(progress rollout.Progress) *tally {
 }
 
 // set adds or replaces a cluster.
-func (t *tally) set(name string, phase rollout.Phase, statuses []rollout.Standing) {
+func (t *tally) set(name string, phase rollout.Phase, statuses []rollout.ObjectStatus) {
 	before, next := t.clusters[name], clusterTally{phase: phase, statuses: statuses}
 	for i := range statuses {
 		status := &statuses[i]
@@ -89,7 +89,7 @@ func (t *tally) set(name string, phase rollout.Phase, statuses []rollout.Standin
 	}
 }
 
-func countStatus(counts *corev1alpha1.ApplicationCounts, status *rollout.Standing) {
+func countStatus(counts *corev1alpha1.ApplicationCounts, status *rollout.ObjectStatus) {
 	counts.Desired++
 	if !status.Blocked && dispatched(status.Reading) {
 		counts.Dispatched++
@@ -133,12 +133,12 @@ func (t *tally) unhealthy() []corev1alpha1.ComponentReading {
 }
 
 // firstUnhealthy returns the first component that is not healthy on the first cluster in a phase, or nil.
-func (t *tally) firstUnhealthy(phase rollout.Phase) *rollout.Standing {
+func (t *tally) firstUnhealthy(phase rollout.Phase) *rollout.ObjectStatus {
 	if len(t.byPhase[phase]) == 0 {
 		return nil
 	}
 	statuses := t.clusters[t.byPhase[phase][0]].statuses
-	if at := slices.IndexFunc(statuses, func(s rollout.Standing) bool { return s.Reading.State != dispatch.Healthy }); at >= 0 {
+	if at := slices.IndexFunc(statuses, func(s rollout.ObjectStatus) bool { return s.Reading.State != dispatch.Healthy }); at >= 0 {
 		return &statuses[at]
 	}
 	return nil

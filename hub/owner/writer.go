@@ -56,21 +56,21 @@ func (w *Writer[T]) IsCurrent(ctx context.Context, hubReader client.Reader, obje
 	return live.GetUID() == object.GetUID() && live.GetGeneration() == object.GetGeneration(), nil
 }
 
-// IsKept reports whether an object has the finalizer.
-func (w *Writer[T]) IsKept(object T) bool {
+// HasFinalizer reports whether an object has the finalizer.
+func (w *Writer[T]) HasFinalizer(object T) bool {
 	return controllerutil.ContainsFinalizer(object, w.finalizer)
 }
 
-// Keep adds the finalizer. Call it before creating the first work.
-func (w *Writer[T]) Keep(ctx context.Context, object T) error {
-	if w.IsKept(object) {
+// AddFinalizer adds the finalizer. Call it before creating the first work.
+func (w *Writer[T]) AddFinalizer(ctx context.Context, object T) error {
+	if w.HasFinalizer(object) {
 		return nil
 	}
 	return w.patchFinalizer(ctx, object, controllerutil.AddFinalizer)
 }
 
-// Release removes the finalizer and forgets the object.
-func (w *Writer[T]) Release(ctx context.Context, object T) error {
+// RemoveFinalizer removes the finalizer and forgets the object.
+func (w *Writer[T]) RemoveFinalizer(ctx context.Context, object T) error {
 	w.last.Forget(object.GetUID())
 	defer w.written.Forget(object.GetUID())
 	return client.IgnoreNotFound(w.patchFinalizer(ctx, object, controllerutil.RemoveFinalizer))
@@ -136,4 +136,21 @@ func Differ(before, next []metav1.Condition) bool {
 		}
 	}
 	return false
+}
+
+// IsKept is the former name of HasFinalizer.
+//
+// Deprecated: use HasFinalizer.
+func (w *Writer[T]) IsKept(object T) bool { return w.HasFinalizer(object) }
+
+// Keep is the former name of AddFinalizer.
+//
+// Deprecated: use AddFinalizer.
+func (w *Writer[T]) Keep(ctx context.Context, object T) error { return w.AddFinalizer(ctx, object) }
+
+// Release is the former name of RemoveFinalizer.
+//
+// Deprecated: use RemoveFinalizer.
+func (w *Writer[T]) Release(ctx context.Context, object T) error {
+	return w.RemoveFinalizer(ctx, object)
 }

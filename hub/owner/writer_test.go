@@ -59,11 +59,11 @@ func TestKeepAndRelease(t *testing.T) {
 	w := NewWriter[*corev1.Pod](hubClient, "Pod", "example.com/works", time.Now)
 	live := &corev1.Pod{}
 	for range 2 { // the second time writes nothing
-		if err := w.Keep(t.Context(), object); err != nil {
+		if err := w.AddFinalizer(t.Context(), object); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(object), live); err != nil || !w.IsKept(live) || live.ResourceVersion != object.ResourceVersion {
+	if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(object), live); err != nil || !w.HasFinalizer(live) || live.ResourceVersion != object.ResourceVersion {
 		t.Errorf("missing finalizer or redundant write: %+v (%v)", live.ObjectMeta, err)
 	}
 	if err := hubClient.Delete(t.Context(), live.DeepCopy()); err != nil {
@@ -72,7 +72,7 @@ func TestKeepAndRelease(t *testing.T) {
 	if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(object), live); err != nil {
 		t.Fatal(err)
 	}
-	if err := w.Release(t.Context(), live); err != nil {
+	if err := w.RemoveFinalizer(t.Context(), live); err != nil {
 		t.Fatal(err)
 	}
 	if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(object), live); client.IgnoreNotFound(err) != nil || err == nil {

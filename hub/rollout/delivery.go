@@ -13,14 +13,14 @@ import (
 
 // Deliver delivers objects to all targets as far as dependencies allow, and returns their statuses. A write failure on
 // one cluster does not block the others.
-func (e *Engine) Deliver(ctx context.Context, owner dispatch.Owner, targets []Target, works Works) ([]Standing, error) {
+func (e *Engine) Deliver(ctx context.Context, owner dispatch.Owner, targets []Target, works Works) ([]ObjectStatus, error) {
 	statuses, err := e.deliverAll(ctx, owner, targets, works)
 	return slices.Concat(statuses...), err
 }
 
 // deliverAll returns the object statuses of each target.
-func (e *Engine) deliverAll(ctx context.Context, owner dispatch.Owner, targets []Target, works Works) ([][]Standing, error) {
-	statuses := make([][]Standing, len(targets))
+func (e *Engine) deliverAll(ctx context.Context, owner dispatch.Owner, targets []Target, works Works) ([][]ObjectStatus, error) {
+	statuses := make([][]ObjectStatus, len(targets))
 	err := InParallel(len(targets), func(i int) (err error) {
 		target := targets[i]
 		c := &cluster{Engine: e, owner: owner, Target: target, works: works[target.Cluster], processed: make(map[string]processed, len(target.Objects))}
@@ -43,11 +43,11 @@ type cluster struct {
 	// definitions counts the definitions of all objects. It is computed on the first write.
 	definitions dispatch.DefinitionCount
 	// awaiting caches a failed prerequisite check, and passedGate a successful one.
-	awaiting   *dispatch.Reading
+	awaiting   *dispatch.Feedback
 	passedGate bool
 }
 
-func (c *cluster) deliver(ctx context.Context) ([]Standing, error) {
+func (c *cluster) deliver(ctx context.Context) ([]ObjectStatus, error) {
 	if len(c.Objects) == 0 {
 		return nil, nil // it needs no namespace
 	}
@@ -57,7 +57,7 @@ func (c *cluster) deliver(ctx context.Context) ([]Standing, error) {
 	if err != nil && !errors.Is(err, dispatch.ErrTerminating) && !errors.As(err, &closed) {
 		failures = append(failures, err)
 	}
-	statuses := make([]Standing, 0, len(c.Objects))
+	statuses := make([]ObjectStatus, 0, len(c.Objects))
 	for _, object := range c.Objects {
 		status, err := c.deliverObject(ctx, object)
 		if err != nil {
@@ -86,10 +86,10 @@ func (c *cluster) delivery(object Object) dispatch.Delivery {
 
 // deliverObject delivers an object unless the cluster already has it. New content is written only when all dependencies
 // are healthy at their current revision. Existing content stays when a dependency degrades, and is still re-signed.
-func (c *cluster) deliverObject(ctx context.Context, object Object) (Standing, error) {
+func (c *cluster) deliverObject(ctx context.Context, object Object) (ObjectStatus, error) {
 	delivery := c.delivery(object)
 	feedback, err := c.dispatcher.Read(ctx, delivery)
-	status := Standing{Reading: feedback}
+	status := ObjectStatus{Reading: feedback}
 	if err != nil || (feedback.Reason != dispatch.ReasonNotDispatched && feedback.Reason != condition.ReasonClaimed) {
 		return status, err
 	}
@@ -99,7 +99,7 @@ func (c *cluster) deliverObject(ctx context.Context, object Object) (Standing, e
 			return undelivered(err, status)
 		}
 		if awaiting != nil {
-			return Standing{Reading: waiting(feedback, awaiting.Reason, awaiting.Message), awaitsPrerequisite: true}, nil
+			return ObjectStatus{Reading: waiting(feedback, awaiting.Reason, awaiting.Message), awaitsPrerequisite: true}, nil
 		}
 	}
 	if len(object.DependsOn) > 0 && !c.has(object) {
@@ -122,9 +122,9 @@ func (c *cluster) deliverObject(ctx context.Context, object Object) (Standing, e
 	if c.resetQuery(object); c.passedGate {
 		c.resetQuery(prerequisitesGate)
 	}
-	written := Standing{Reading: waiting(dispatch.Reading{}, dispatch.ReasonNotApplied, "just dispatched"), Written: true}
+	written := ObjectStatus{Reading: waiting(dispatch.Feedback{}, dispatch.ReasonNotApplied, "just dispatched"), Written: true}
 	if c.hasFailedWith(object) {
-		written.Reading = waiting(dispatch.Reading{}, condition.ReasonProgressDeadlineExceeded, "just dispatched again after exceeding its progress deadline")
+		written.Reading = waiting(dispatch.Feedback{}, condition.ReasonProgressDeadlineExceeded, "just dispatched again after exceeding its progress deadline")
 	}
 	return written, nil
 }
@@ -185,7 +185,7 @@ func (c *cluster) isOpen(ctx context.Context, dependency processed) (bool, error
 
 // undelivered converts a delivery error into an object status. Conditions that an event will resolve are not returned
 // as errors.
-func undelivered(err error, status Standing) (Standing, error) {
+func undelivered(err error, status ObjectStatus) (ObjectStatus, error) {
 	claimed, closed := (*dispatch.ClaimedError)(nil), (*dispatch.ClosedError)(nil)
 	postponed := (*dispatch.PostponedError)(nil)
 	switch {
@@ -194,7 +194,7 @@ func undelivered(err error, status Standing) (Standing, error) {
 	case errors.As(err, &closed):
 		status.Reading = waiting(status.Reading, closed.Reason, closed.Message)
 	case errors.As(err, &claimed):
-		status.Reading, status.ClaimedBy = waiting(dispatch.Reading{}, condition.ReasonClaimed, claimed.Error()), claimed.By
+		status.Reading, status.ClaimedBy = waiting(dispatch.Feedback{}, condition.ReasonClaimed, claimed.Error()), claimed.By
 	case errors.Is(err, dispatch.ErrTerminating):
 		status.Reading = waiting(status.Reading, dispatch.ReasonTerminating, err.Error())
 	default:
@@ -203,6 +203,6 @@ func undelivered(err error, status Standing) (Standing, error) {
 	return status, nil
 }
 
-func waiting(feedback dispatch.Reading, reason, message string) dispatch.Reading {
-	return dispatch.Reading{State: dispatch.Unknown, Reason: reason, Message: message, Revision: feedback.Revision}
+func waiting(feedback dispatch.Feedback, reason, message string) dispatch.Feedback {
+	return dispatch.Feedback{State: dispatch.Unknown, Reason: reason, Message: message, Revision: feedback.Revision}
 }

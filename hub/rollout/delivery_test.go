@@ -22,7 +22,7 @@ func TestUndeliveredReasons(t *testing.T) {
 		"previous work is terminating":  {fmt.Errorf("writing: %w", dispatch.ErrTerminating), dispatch.ReasonTerminating, false},
 		"anything else":                 {other, dispatch.ReasonNotDispatched, true},
 	} {
-		status, err := undelivered(tc.err, Standing{Reading: dispatch.Reading{State: dispatch.Unknown, Reason: dispatch.ReasonNotDispatched}})
+		status, err := undelivered(tc.err, ObjectStatus{Reading: dispatch.Feedback{State: dispatch.Unknown, Reason: dispatch.ReasonNotDispatched}})
 		got := status.Reading
 		if got.Reason != tc.reason || got.State != dispatch.Unknown || errors.Is(err, other) != tc.retry || (err != nil) != tc.retry {
 			t.Errorf("%s: got %s/%s, %v", name, got.State, got.Reason, err)

@@ -77,10 +77,10 @@ type Target struct {
 	prerequisites []Prerequisite
 }
 
-// Standing is the feedback and rollout state of one object on one cluster.
-type Standing struct {
+// ObjectStatus is the feedback and rollout state of one object on one cluster.
+type ObjectStatus struct {
 	Object, Cluster string
-	Reading         dispatch.Reading
+	Reading         dispatch.Feedback
 	// ClaimedBy names the other owner that holds the object's work, if any.
 	ClaimedBy string
 	// Written is set if this reconcile wrote the object.
@@ -96,7 +96,7 @@ type Standing struct {
 }
 
 // nextRetry returns when the first postponed object can be re-signed, or zero.
-func nextRetry(statuses []Standing) (next time.Time) {
+func nextRetry(statuses []ObjectStatus) (next time.Time) {
 	for i := range statuses {
 		next = Earlier(next, statuses[i].retryAt)
 	}
@@ -104,10 +104,15 @@ func nextRetry(statuses []Standing) (next time.Time) {
 }
 
 // nextDue returns the earliest time at which a status changes without an event, or zero.
-func nextDue(statuses []Standing) time.Time {
+func nextDue(statuses []ObjectStatus) time.Time {
 	next := nextRetry(statuses)
 	for i := range statuses {
 		next = Earlier(next, statuses[i].Reading.Deadline)
 	}
 	return next
 }
+
+// Standing is the former name of ObjectStatus.
+//
+// Deprecated: use ObjectStatus.
+type Standing = ObjectStatus

@@ -40,7 +40,7 @@ func (p *pass) deliver(ctx context.Context, clusters []*clusterState) error {
 	return err
 }
 
-func (p *pass) deliverWithHistory(ctx context.Context, targets []Target) ([][]Standing, error) {
+func (p *pass) deliverWithHistory(ctx context.Context, targets []Target) ([][]ObjectStatus, error) {
 	for i := range targets {
 		targets[i].history, targets[i].gapDeadline = p.history.forCluster(targets[i].Cluster), p.gapDeadline
 		targets[i].prerequisites = p.plan.prerequisitesFor(targets[i], p.works[targets[i].Cluster])
@@ -72,7 +72,7 @@ func (p *pass) resign(ctx context.Context) error {
 		}
 	}
 	statuses, err := p.deliverWithHistory(ctx, targets)
-	kept := make(map[*clusterState]map[[2]string]Standing, len(clusters))
+	kept := make(map[*clusterState]map[[2]string]ObjectStatus, len(clusters))
 	if protected && p.progress.Unprotected == nil {
 		p.progress.Unprotected = sets.New[string]()
 	}
@@ -80,7 +80,7 @@ func (p *pass) resign(ctx context.Context) error {
 		if p.progress.Unprotected.Delete(c.name); protected && !isProtected(c.canProtect, statuses[i]) {
 			p.progress.Unprotected.Insert(c.name)
 		}
-		c.due, kept[c] = Earlier(c.due, nextRetry(statuses[i])), make(map[[2]string]Standing, len(statuses[i]))
+		c.due, kept[c] = Earlier(c.due, nextRetry(statuses[i])), make(map[[2]string]ObjectStatus, len(statuses[i]))
 		for n, object := range targets[i].Objects {
 			kept[c][keyOfContent(object.Content)] = statuses[i][n]
 		}
@@ -152,7 +152,7 @@ func (f Former) target(c *clusterState, works []dispatch.Work, revision string) 
 
 // wait executes actionWait. kept holds the statuses of the cluster's works by content, so that objects that the
 // revision does not change report their actual status.
-func (p *pass) wait(c *clusterState, kept map[[2]string]Standing) {
+func (p *pass) wait(c *clusterState, kept map[[2]string]ObjectStatus) {
 	problem := Problem{condition.ReasonWaitingForRollout, "not changed until its turn in the rollout"}
 	switch {
 	case c.state == stateBlocked:
@@ -163,8 +163,8 @@ func (p *pass) wait(c *clusterState, kept map[[2]string]Standing) {
 		problem.Message = "not changed until the cluster is available"
 	}
 	for i, object := range c.desired.objects {
-		c.statuses[i] = Standing{
-			Object: object.Name, Cluster: c.name, Reading: waiting(dispatch.Reading{}, problem.Reason, problem.Message), Blocked: c.state == stateBlocked,
+		c.statuses[i] = ObjectStatus{
+			Object: object.Name, Cluster: c.name, Reading: waiting(dispatch.Feedback{}, problem.Reason, problem.Message), Blocked: c.state == stateBlocked,
 		}
 		if c.state == stateBlocked {
 			continue

@@ -67,11 +67,11 @@ func (r *record) pauseSoak(now time.Time) {
 
 // recordGap sets Interrupted and Recovering of a started cluster that has this phase.
 func (p *pass) recordGap(c *clusterState, phase Phase) {
-	open := phase != Offline && slices.ContainsFunc(c.statuses, func(s Standing) bool { return s.WasHealthy })
+	open := phase != Offline && slices.ContainsFunc(c.statuses, func(s ObjectStatus) bool { return s.WasHealthy })
 	c.record.gaps.observe(phase == Succeeded, open)
 	interrupted := open && phase == Progressing
 	// Without crash detection, a crash loop looks like a series of short gaps.
-	recovering := interrupted && !c.record.gaps.isFlapping() && !slices.ContainsFunc(c.statuses, func(s Standing) bool {
+	recovering := interrupted && !c.record.gaps.isFlapping() && !slices.ContainsFunc(c.statuses, func(s ObjectStatus) bool {
 		return s.Reading.State != dispatch.Healthy && !(s.WasHealthy && s.Reading.DetectsCrashes)
 	})
 	if open && !recovering {

@@ -73,7 +73,7 @@ func (f *feedbackFleet) Deliver(_ context.Context, d dispatch.Delivery) error {
 	return nil
 }
 
-func (f *feedbackFleet) Read(_ context.Context, d dispatch.Delivery) (dispatch.Reading, error) {
+func (f *feedbackFleet) Read(_ context.Context, d dispatch.Delivery) (dispatch.Feedback, error) {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
 	work := f.works[[2]string{d.Cluster, d.Content.WorkName()}].DeepCopy()
@@ -90,7 +90,7 @@ func (f *feedbackFleet) Read(_ context.Context, d dispatch.Delivery) (dispatch.R
 	return dispatch.Read(d, dispatch.Source{Work: work, Cluster: f.plan.Fleet.Clusters[d.Cluster], Addon: addon, Now: f.now, ProgressDeadline: hubDeadline}), nil
 }
 
-func (f *feedbackFleet) ReadLive(ctx context.Context, d dispatch.Delivery) (dispatch.Reading, error) {
+func (f *feedbackFleet) ReadLive(ctx context.Context, d dispatch.Delivery) (dispatch.Feedback, error) {
 	return f.Read(ctx, d)
 }
 

@@ -58,11 +58,11 @@ func (c *handoverCluster) Owned(_ context.Context, owner dispatch.Owner) ([]disp
 	return slices.DeleteFunc(slices.Collect(maps.Values(c.works)), func(work dispatch.Work) bool { return work.Owner != owner }), nil
 }
 
-func (c *handoverCluster) Read(_ context.Context, d dispatch.Delivery) (dispatch.Reading, error) {
+func (c *handoverCluster) Read(_ context.Context, d dispatch.Delivery) (dispatch.Feedback, error) {
 	if c.states[d.Content.WorkName()].Revision != d.Content.AsSuccessor().Digest {
-		return dispatch.Reading{State: dispatch.Unknown, Reason: dispatch.ReasonNotDispatched}, nil
+		return dispatch.Feedback{State: dispatch.Unknown, Reason: dispatch.ReasonNotDispatched}, nil
 	}
-	return dispatch.Reading{State: dispatch.Unhealthy}, nil
+	return dispatch.Feedback{State: dispatch.Unhealthy}, nil
 }
 
 func (c *handoverCluster) Deliver(_ context.Context, d dispatch.Delivery) error {

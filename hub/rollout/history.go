@@ -31,7 +31,7 @@ type LastStatus struct {
 	Revision string
 	// Unhealthy lists the objects that are not healthy. Only Object, Cluster, WasHealthy, and the feedback's reason and
 	// revision are used.
-	Unhealthy []Standing
+	Unhealthy []ObjectStatus
 	// OthersWereHealthy must be false if Unhealthy may lack a failure, which would otherwise be forgotten.
 	OthersWereHealthy bool
 }
@@ -54,7 +54,7 @@ func (h clusterHistory) forWork(work string, deadline time.Duration) dispatch.Hi
 }
 
 // record stores feedback, and reports whether its revision was healthy but no longer is.
-func (h clusterHistory) record(work string, feedback dispatch.Reading) bool {
+func (h clusterHistory) record(work string, feedback dispatch.Feedback) bool {
 	switch known := h[work]; {
 	case h == nil || feedback.Revision == "":
 		return false
@@ -77,7 +77,7 @@ func (h *history) restore(plan *Plan, members []*clusterState, works Works) {
 	}
 	h.restored = true
 	last := plan.LastStatus
-	unhealthy := make(map[[2]string]Standing, len(last.Unhealthy))
+	unhealthy := make(map[[2]string]ObjectStatus, len(last.Unhealthy))
 	for _, status := range last.Unhealthy {
 		unhealthy[[2]string{status.Cluster, status.Object}] = status
 	}

@@ -108,12 +108,12 @@ func (p *pass) restoreRecords(ctx context.Context) error {
 }
 
 // readExisting returns the statuses of a cluster's works, or nil if any of them belongs to no stored revision.
-func (p *pass) readExisting(ctx context.Context, c *clusterState) ([]Standing, error) {
+func (p *pass) readExisting(ctx context.Context, c *clusterState) ([]ObjectStatus, error) {
 	former, err := p.formerOf(ctx, c)
 	if err != nil {
 		return nil, err
 	}
-	var statuses []Standing
+	var statuses []ObjectStatus
 	for _, work := range p.works[c.name] {
 		stored, known := former.Contents[keyOfWork(work)]
 		if !known {
@@ -124,7 +124,7 @@ func (p *pass) readExisting(ctx context.Context, c *clusterState) ([]Standing, e
 		if err != nil {
 			return nil, err
 		}
-		statuses = append(statuses, Standing{Object: stored.object.Name, Cluster: c.name, Reading: feedback, WasHealthy: history.record(work.Name, feedback)})
+		statuses = append(statuses, ObjectStatus{Object: stored.object.Name, Cluster: c.name, Reading: feedback, WasHealthy: history.record(work.Name, feedback)})
 	}
 	return statuses, nil
 }

@@ -82,7 +82,7 @@ type Progress struct {
 	// Members with their phases.
 	Members []Member
 	// Standings has one entry for each object of each member, in the order of Members.
-	Standings []Standing
+	Standings []ObjectStatus
 	// Stopped is set if more clusters have failed than the strategy allows.
 	Stopped bool
 	// Recovering is the number of recovering members.
@@ -105,5 +105,12 @@ type Progress struct {
 	rollout *rollout
 }
 
-// StandingsOf returns the object statuses of the member at an index. The progress must come from Roll.
-func (p Progress) StandingsOf(member int) []Standing { return p.rollout.members[member].statuses }
+// ObjectStatusesOf returns the object statuses of the member at an index. The progress must come from Roll.
+func (p Progress) ObjectStatusesOf(member int) []ObjectStatus {
+	return p.rollout.members[member].statuses
+}
+
+// StandingsOf is the former name of ObjectStatusesOf.
+//
+// Deprecated: use ObjectStatusesOf.
+func (p Progress) StandingsOf(member int) []Standing { return p.ObjectStatusesOf(member) }

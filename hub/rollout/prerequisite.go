@@ -36,7 +36,7 @@ var prerequisitesGate = Object{Name: "/prerequisites"}
 
 // reachabilityDispatcher is a Dispatcher that can report why a cluster is unreachable without reading a work.
 type reachabilityDispatcher interface {
-	Unreachable(ctx context.Context, cluster string) (*dispatch.Reading, error)
+	Unreachable(ctx context.Context, cluster string) (*dispatch.Feedback, error)
 }
 
 // prerequisitesFor returns what a target of the plan has to wait for. A revision that has started on a cluster continues, or its deadline
@@ -53,7 +53,7 @@ func (p *Plan) prerequisitesFor(target Target, works []dispatch.Work) []Prerequi
 
 // awaitPrerequisites returns the feedback to report while prerequisites block writes, or nil. The result is cached for
 // all objects.
-func (c *cluster) awaitPrerequisites(ctx context.Context) (*dispatch.Reading, error) {
+func (c *cluster) awaitPrerequisites(ctx context.Context) (*dispatch.Feedback, error) {
 	if c.awaiting != nil {
 		return c.awaiting, nil
 	}
@@ -70,7 +70,7 @@ func (c *cluster) awaitPrerequisites(ctx context.Context) (*dispatch.Reading, er
 			return c.awaiting, err
 		}
 	}
-	c.awaiting = new(waiting(dispatch.Reading{}, condition.ReasonWaitingForDependency, message))
+	c.awaiting = new(waiting(dispatch.Feedback{}, condition.ReasonWaitingForDependency, message))
 	return c.awaiting, nil
 }
 
@@ -97,7 +97,7 @@ func (c *cluster) missingPrerequisite(ctx context.Context) (string, error) {
 	return unconfirmedDependencies, nil
 }
 
-type reader func(context.Context, dispatch.Delivery) (dispatch.Reading, error)
+type reader func(context.Context, dispatch.Delivery) (dispatch.Feedback, error)
 
 func (c *cluster) checkPrerequisite(ctx context.Context, prerequisite Prerequisite, read reader) (string, error) {
 	message := prerequisite.Missing

@@ -23,7 +23,7 @@ func (f Former) forAgent(canProtect bool) Former {
 
 // isProtected reports whether all kept works of a cluster are known to have deletion protection there. OCM does not apply the last change
 // of a work that is deleted.
-func isProtected(canProtect bool, kept []Standing) bool {
+func isProtected(canProtect bool, kept []ObjectStatus) bool {
 	for _, status := range kept {
 		switch status.Reading.Reason {
 		case dispatch.ReasonNotApplied, dispatch.ReasonStaleCache, dispatch.ReasonNotDispatched, condition.ReasonDispatchFailed:

@@ -10,7 +10,7 @@ import (
 
 func TestPhaseOfEachReason(t *testing.T) {
 	classtest.Check(t, "rollout", func(reason string) string {
-		phase, _ := assess(&Plan{}, observation{member: &Member{}}, []Standing{{Reading: dispatch.Reading{Reason: reason}}}, time.Unix(1000, 0))
+		phase, _ := assess(&Plan{}, observation{member: &Member{}}, []ObjectStatus{{Reading: dispatch.Feedback{Reason: reason}}}, time.Unix(1000, 0))
 		return string(phase)
 	})
 }

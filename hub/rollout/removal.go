@@ -27,7 +27,7 @@ type Removal struct {
 	// DependsOn maps each work name to its dependencies in the spec.
 	DependsOn map[string][]string
 	// Standings are the statuses of the desired objects, as returned by Deliver.
-	Standings []Standing
+	Standings []ObjectStatus
 	Fleet     Fleet
 	// IsCurrent checks with a live read that the owner's spec has not changed.
 	IsCurrent func(ctx context.Context) (bool, error)

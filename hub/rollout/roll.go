@@ -43,7 +43,7 @@ type clusterState struct {
 	member   *Member
 	index    int
 	record   *record
-	statuses []Standing
+	statuses []ObjectStatus
 	desired  desired
 	// available and canProtect are from the ManagedCluster, at the time of Roll.
 	available, canProtect bool
@@ -127,7 +127,7 @@ func (e *Engine) newPass(plan Plan, works Works, mem *memory) *pass {
 		r.members, r.byName[c.name] = append(r.members, c), c
 		objects += len(c.desired.objects)
 	}
-	r.progress.Standings = make([]Standing, objects)
+	r.progress.Standings = make([]ObjectStatus, objects)
 	free := r.progress.Standings
 	for _, c := range r.members {
 		count := len(c.desired.objects)

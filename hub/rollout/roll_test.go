@@ -27,7 +27,7 @@ type rollFixture struct {
 	stable    string
 	contents  Contents
 	// statuses is the result of the last reconcile.
-	statuses []Standing
+	statuses []ObjectStatus
 }
 
 func newRollFixture(t *testing.T, strategy clusterv1alpha1.RolloutStrategy, clusters string) *rollFixture {

@@ -152,7 +152,7 @@ func (d desired) hasObsolete(works []dispatch.Work) bool {
 
 // assess returns the phase of a started cluster and, if it is progressing, the end of the strategy's progressDeadline.
 // Objects that were once healthy carry their deadlines in their feedback instead.
-func assess(plan *Plan, o observation, statuses []Standing, now time.Time) (Phase, time.Time) {
+func assess(plan *Plan, o observation, statuses []ObjectStatus, now time.Time) (Phase, time.Time) {
 	healthy, failed, late, written := !o.desired.hasObsolete(o.works), false, false, time.Time{}
 	// interrupted is set if an object has lost its health. unproven is set if one was never healthy and is not merely
 	// waiting for another.
@@ -213,7 +213,7 @@ func assessDelivery(plan *Plan, o observation, written time.Time, late bool, now
 }
 
 // extendDeadlines lets objects that have exceeded the hub's own deadline progress until the strategy's deadline.
-func extendDeadlines(statuses []Standing, deadline time.Time) {
+func extendDeadlines(statuses []ObjectStatus, deadline time.Time) {
 	for i := range statuses {
 		if feedback := &statuses[i].Reading; feedback.Reason == condition.ReasonProgressDeadlineExceeded {
 			feedback.Reason, feedback.Deadline = condition.ReasonProgressing, deadline

@@ -52,7 +52,7 @@ func (e *Engine) UpdateProgress(ctx context.Context, plan Plan, progress *Progre
 // dependsOnFleet reports whether the cluster's result depends on the ManagedCluster that Roll read.
 func (c *clusterState) dependsOnFleet() bool {
 	return c.state != stateStarted || len(c.statuses) == 0 ||
-		slices.ContainsFunc(c.statuses, func(s Standing) bool { return s.Reading.Reason == dispatch.ReasonAgentOutdated })
+		slices.ContainsFunc(c.statuses, func(s ObjectStatus) bool { return s.Reading.Reason == dispatch.ReasonAgentOutdated })
 }
 
 // needsRoll reports whether a cluster has obsolete works, has had some, or stops being started.

@@ -83,7 +83,7 @@ func (d *driver) update(clusters ...string) string {
 	}
 	d.updates++
 	for i, m := range d.progress.Members {
-		current := d.progress.StandingsOf(i)
+		current := d.progress.ObjectStatusesOf(i)
 		if (m.Phase != before[i].Phase || !slices.Equal(current, statuses[:len(current)])) && !slices.Contains(d.progress.Updated, i) {
 			d.t.Errorf("cluster %s has changed, but is not among the updated %v", m.Cluster, d.progress.Updated)
 		}
@@ -308,7 +308,7 @@ func TestPostponedResigning(t *testing.T) {
 		until := d.now.Add(time.Second)
 		d.fake.OnDeliver = func(delivery dispatch.Delivery) error {
 			if delivery.Paced && d.now.Before(until) {
-				return &dispatch.PostponedError{Until: until, Reading: dispatch.Reading{State: dispatch.Healthy, Reason: condition.ReasonHealthy}}
+				return &dispatch.PostponedError{Until: until, Reading: dispatch.Feedback{State: dispatch.Healthy, Reason: condition.ReasonHealthy}}
 			}
 			return nil
 		}

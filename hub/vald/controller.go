@@ -47,7 +47,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if !vor.DeletionTimestamp.IsZero() {
 		return r.reconcileDelete(ctx, vor)
 	}
-	if err := r.writer.Keep(ctx, vor); err != nil {
+	if err := r.writer.AddFinalizer(ctx, vor); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
 	result, failure := r.reconcile(ctx, vor)
@@ -165,7 +165,7 @@ func (r *reconcileResult) summarize(built *Built, results []clusterResult) {
 
 // reconcileDelete withdraws all works, and removes the finalizer once they are confirmed gone.
 func (r *Reconciler) reconcileDelete(ctx context.Context, vor *valdv1.ValdOperatorRelease) (ctrl.Result, error) {
-	if !r.writer.IsKept(vor) {
+	if !r.writer.HasFinalizer(vor) {
 		return ctrl.Result{}, nil
 	}
 	fleet, err := rollout.ReadFleet(ctx, r.hubClient, vor.Namespace)
@@ -184,7 +184,7 @@ func (r *Reconciler) reconcileDelete(ctx context.Context, vor *valdv1.ValdOperat
 		return ctrl.Result{RequeueAfter: after}, nil
 	}
 	r.memory.Forget(vor.UID)
-	return owner.RequeueOnConflict(r.writer.Release(ctx, vor))
+	return owner.RequeueOnConflict(r.writer.RemoveFinalizer(ctx, vor))
 }
 
 // writeStatus updates the status. If the write was deferred, it returns how long to wait.

@@ -10,6 +10,6 @@ import (
 
 func TestResultOfEachReason(t *testing.T) {
 	classtest.Check(t, "vald", func(reason string) string {
-		return resultOf(rollout.Standing{Reading: dispatch.Reading{Reason: reason}}, "search").Reason
+		return resultOf(rollout.ObjectStatus{Reading: dispatch.Feedback{Reason: reason}}, "search").Reason
 	})
 }

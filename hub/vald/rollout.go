@@ -159,7 +159,7 @@ func newClusterResult(result Result) clusterResult {
 }
 
 // resultOf maps feedback to a phase result.
-func resultOf(status rollout.Standing, namespace string) Result {
+func resultOf(status rollout.ObjectStatus, namespace string) Result {
 	feedback := status.Reading
 	switch reasonClass := class.Of(feedback.Reason); {
 	case reasonClass == class.Healthy:

@@ -20,7 +20,7 @@ const maxUnhealthy = 50
 func unhealthyClusters(progress rollout.Progress) []valdv1.UnhealthyCluster {
 	var failed, others, waiting []valdv1.UnhealthyCluster
 	for i, member := range progress.Members {
-		for _, status := range progress.StandingsOf(i) {
+		for _, status := range progress.ObjectStatusesOf(i) {
 			feedback := status.Reading
 			entry := valdv1.UnhealthyCluster{Cluster: member.Cluster, Reason: feedback.Reason, Revision: feedback.Revision, WasHealthy: status.WasHealthy}
 			switch {
@@ -50,8 +50,8 @@ func lastStatus(status *valdv1.ValdOperatorReleaseStatus) rollout.LastStatus {
 		Revision: strconv.FormatInt(status.ObservedGeneration, 10), OthersWereHealthy: isComplete || releases.Reason != condition.ReasonFailed,
 	}
 	for _, entry := range listed {
-		last.Unhealthy = append(last.Unhealthy, rollout.Standing{
-			Object: onlyObject, Cluster: entry.Cluster, WasHealthy: entry.WasHealthy, Reading: dispatch.Reading{Reason: entry.Reason, Revision: entry.Revision},
+		last.Unhealthy = append(last.Unhealthy, rollout.ObjectStatus{
+			Object: onlyObject, Cluster: entry.Cluster, WasHealthy: entry.WasHealthy, Reading: dispatch.Feedback{Reason: entry.Reason, Revision: entry.Revision},
 		})
 	}
 	return last

@@ -157,7 +157,7 @@ func (r *reads) add(declaration ast.Decl) {
 			into = &r.workflow
 		}
 	}
-	for _, read := range cue.ReadingsOf("context", declaration) {
+	for _, read := range cue.SelectorChainsOf("context", declaration) {
 		*into = append(*into, append(read.Path, "")[0])
 	}
 }

@@ -135,11 +135,11 @@ func checkCycles(entries []outputEntry) []Problem {
 			waits[entry.Name] = append(waits[entry.Name], reference.Output)
 		}
 	}
-	cycle := FindCircle(waits)
+	cycle := FindCycle(waits)
 	if cycle == nil {
 		return nil
 	}
-	problem := Problem{Path: cycle[0], Message: CircleMessage(cycle)}
+	problem := Problem{Path: cycle[0], Message: CycleMessage(cycle)}
 	for _, entry := range entries {
 		if entry.Name == cycle[0] {
 			problem.Position = FormatPosition(entry.value.Pos())
@@ -148,8 +148,8 @@ func checkCycles(entries []outputEntry) []Problem {
 	return []Problem{problem}
 }
 
-// CircleMessage describes a dependency cycle between outputs.
-func CircleMessage(cycle []string) string {
+// CycleMessage describes a dependency cycle between outputs.
+func CycleMessage(cycle []string) string {
 	if len(cycle) == 1 {
 		return fmt.Sprintf("output %s reads its own live object and cannot be rendered before that exists: "+
 			"give a default, as in *context.outputs... | \"\"", cycle[0])
@@ -158,8 +158,8 @@ func CircleMessage(cycle []string) string {
 		strings.Join(append(slices.Clone(cycle), cycle[0]), " reads "))
 }
 
-// FindCircle returns the nodes of a cycle in the graph, or nil.
-func FindCircle(edges map[string][]string) []string {
+// FindCycle returns the nodes of a cycle in the graph, or nil.
+func FindCycle(edges map[string][]string) []string {
 	done := map[string]bool{}
 	var path []string
 	var visit func(name string) []string
@@ -187,3 +187,13 @@ func FindCircle(edges map[string][]string) []string {
 	}
 	return nil
 }
+
+// CircleMessage is the former name of CycleMessage.
+//
+// Deprecated: use CycleMessage.
+func CircleMessage(cycle []string) string { return CycleMessage(cycle) }
+
+// FindCircle is the former name of FindCycle.
+//
+// Deprecated: use FindCycle.
+func FindCircle(edges map[string][]string) []string { return FindCycle(edges) }

@@ -171,7 +171,7 @@ func TestFindCircle(t *testing.T) {
 		"b c":   {"a": {"b"}, "b": {"c"}, "c": {"b"}},
 		"a b c": {"a": {"b"}, "b": {"c"}, "c": {"a"}},
 	} {
-		if got := FindCircle(edges); !slices.Equal(got, strings.Fields(want)) {
+		if got := FindCycle(edges); !slices.Equal(got, strings.Fields(want)) {
 			t.Errorf("in %v: got %v, want %s", edges, got, want)
 		}
 	}

@@ -121,14 +121,14 @@ func wantedValue(schema cue.Value) string {
 			words[i], inWords = bounds.String(), true
 			continue
 		}
-		words[i] = Spell(alternative)
+		words[i] = FormatLine(alternative)
 	}
 	if !inWords {
 		return oneLine(fmt.Sprint(schema))
 	}
 	wanted := strings.Join(words, " or ")
 	if preferred != nil {
-		wanted += ", default " + Spell(preferred)
+		wanted += ", default " + FormatLine(preferred)
 	}
 	return shorten(wanted)
 }
@@ -186,7 +186,7 @@ func (b *bounds) add(expression ast.Expr) bool {
 		b.lower(parseNumber(sized.Most), false)
 		return ok || node.Name == "int" || node.Name == "number" || node.Name == "float"
 	case *ast.UnaryExpr:
-		return b.compare(node.Op, parseNumber(Spell(node.X)))
+		return b.compare(node.Op, parseNumber(FormatLine(node.X)))
 	}
 	return false
 }
@@ -263,8 +263,8 @@ func parseNumber(text string) *big.Float {
 	return number
 }
 
-// Spell formats node as a single line of CUE.
-func Spell(node ast.Node) string {
+// FormatLine formats node as a single line of CUE.
+func FormatLine(node ast.Node) string {
 	text, err := format.Node(node)
 	if err != nil {
 		return ""
@@ -273,3 +273,8 @@ func Spell(node ast.Node) string {
 }
 
 func oneLine(text string) string { return shorten(strings.Join(strings.Fields(text), " ")) }
+
+// Spell is the former name of FormatLine.
+//
+// Deprecated: use FormatLine.
+func Spell(node ast.Node) string { return FormatLine(node) }

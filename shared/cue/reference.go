@@ -90,7 +90,7 @@ type referenceSearch struct {
 
 // visit searches nodes. optional is set if they were reached through an expression with a fallback.
 func (s *referenceSearch) visit(optional bool, nodes ...ast.Node) {
-	for _, read := range Readings(nodes...) {
+	for _, read := range SelectorChains(nodes...) {
 		prefix, isContext := s.aliases[read.Name]
 		path := slices.Concat(prefix, read.Path)
 		if isContext && read.alias && read.isLiteral() && len(path) < 2 {
@@ -108,7 +108,7 @@ func (s *referenceSearch) visit(optional bool, nodes ...ast.Node) {
 		if len(prefix) == 0 {
 			ref.positions = read.positions[1:] // context.outputs itself always exists
 		}
-		ref.Path = contextPath(prefix) + strings.TrimPrefix(Spell(read.expression), read.Name)
+		ref.Path = contextPath(prefix) + strings.TrimPrefix(FormatLine(read.expression), read.Name)
 		if len(path) > 1 {
 			ref.Output = path[1]
 		}

@@ -7,9 +7,9 @@ import (
 	"cuelang.org/go/cue/token"
 )
 
-// Reading is a selector chain rooted at an identifier. For context.status.workload, Name is context and Path is status,
+// SelectorChain is a selector chain rooted at an identifier. For context.status.workload, Name is context and Path is status,
 // workload.
-type Reading struct {
+type SelectorChain struct {
 	Name string
 	// Path holds the leading literal selectors. It is empty for a bare identifier.
 	Path     []string
@@ -28,17 +28,17 @@ type Reading struct {
 	alias bool
 }
 
-// Readings returns all selector chains in nodes.
-func Readings(nodes ...ast.Node) []Reading {
+// SelectorChains returns all selector chains in nodes.
+func SelectorChains(nodes ...ast.Node) []SelectorChain {
 	v := &selectorVisitor{names: map[string]int{}}
 	v.walk(nodes...)
 	return v.readings
 }
 
-// ReadingsOf returns the selector chains in nodes that are rooted at the given top-level name.
-func ReadingsOf(name string, nodes ...ast.Node) []Reading {
-	var readings []Reading
-	for _, read := range Readings(nodes...) {
+// SelectorChainsOf returns the selector chains in nodes that are rooted at the given top-level name.
+func SelectorChainsOf(name string, nodes ...ast.Node) []SelectorChain {
+	var readings []SelectorChain
+	for _, read := range SelectorChains(nodes...) {
 		if read.Name == name && !read.Hidden {
 			readings = append(readings, read)
 		}
@@ -48,7 +48,7 @@ func ReadingsOf(name string, nodes ...ast.Node) []Reading {
 
 // mentions reports whether node refers to name.
 func mentions(node ast.Node, name string) bool {
-	for _, read := range Readings(node) {
+	for _, read := range SelectorChains(node) {
 		if read.Name == name {
 			return true
 		}
@@ -60,7 +60,7 @@ func mentions(node ast.Node, name string) bool {
 // without a literal selector.
 func SelectedFrom(file *ast.File, name string) (fields map[string]bool, all bool) {
 	fields, all = map[string]bool{}, fieldNamed(file, name) != nil
-	for _, read := range Readings(file) {
+	for _, read := range SelectorChains(file) {
 		switch {
 		case read.Name != name:
 		case len(read.Path) == 0:
@@ -74,7 +74,7 @@ func SelectedFrom(file *ast.File, name string) (fields map[string]bool, all bool
 
 // selectorVisitor collects selector chains from an AST.
 type selectorVisitor struct {
-	readings []Reading
+	readings []SelectorChain
 	// names counts the enclosing structs and comprehensions that declare each name.
 	names map[string]int
 	// optional counts the enclosing expressions that have a fallback.
@@ -219,7 +219,7 @@ func acceptsIncomplete(function ast.Expr) bool {
 
 // parseSelectors splits a chain such as context.outputs["db"].status. Name is empty if the root is not an identifier.
 // computed holds the subexpressions that are neither identifiers nor literals.
-func parseSelectors(expression ast.Expr) (read Reading, computed []ast.Node) {
+func parseSelectors(expression ast.Expr) (read SelectorChain, computed []ast.Node) {
 	switch node := expression.(type) {
 	case *ast.Ident:
 		read.Name, read.Position = node.Name, node.Pos()
@@ -243,7 +243,7 @@ func parseSelectors(expression ast.Expr) (read Reading, computed []ast.Node) {
 	return read, computed
 }
 
-func (r *Reading) addSelector(label string, literal bool, pos token.Pos) {
+func (r *SelectorChain) addSelector(label string, literal bool, pos token.Pos) {
 	if literal && r.isLiteral() {
 		r.Path = append(r.Path, label)
 	}
@@ -251,7 +251,7 @@ func (r *Reading) addSelector(label string, literal bool, pos token.Pos) {
 }
 
 // isLiteral reports whether all selectors are literal.
-func (r *Reading) isLiteral() bool { return len(r.Path) == len(r.positions) }
+func (r *SelectorChain) isLiteral() bool { return len(r.Path) == len(r.positions) }
 
 // hasFallback reports whether an expression tolerates a missing operand.
 func hasFallback(binary *ast.BinaryExpr) bool {
@@ -265,3 +265,18 @@ func hasFallback(binary *ast.BinaryExpr) bool {
 	}
 	return false
 }
+
+// Reading is the former name of SelectorChain.
+//
+// Deprecated: use SelectorChain.
+type Reading = SelectorChain
+
+// Readings is the former name of SelectorChains.
+//
+// Deprecated: use SelectorChains.
+func Readings(nodes ...ast.Node) []Reading { return SelectorChains(nodes...) }
+
+// ReadingsOf is the former name of SelectorChainsOf.
+//
+// Deprecated: use SelectorChainsOf.
+func ReadingsOf(name string, nodes ...ast.Node) []Reading { return SelectorChainsOf(name, nodes...) }

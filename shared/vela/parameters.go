@@ -30,9 +30,9 @@ func (t *Template) CheckNeeded(properties []byte) error {
 			rendered = append(rendered, node)
 		}
 	}
-	needed := cue.ReadingsOf(parameterField, rendered...)
+	needed := cue.SelectorChainsOf(parameterField, rendered...)
 	return t.checkNeeded(properties, func(path []string) bool {
-		return slices.ContainsFunc(needed, func(read cue.Reading) bool {
+		return slices.ContainsFunc(needed, func(read cue.SelectorChain) bool {
 			common := min(len(read.Path), len(path))
 			return read.Always && slices.Equal(read.Path[:common], path[:common])
 		})

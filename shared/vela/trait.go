@@ -19,7 +19,7 @@ func (t *Template) CheckTrait() error {
 	}
 	var problems []cue.Problem
 	for _, form := range t.forms {
-		for _, selector := range cue.ReadingsOf("context", form.Syntax) {
+		for _, selector := range cue.SelectorChainsOf("context", form.Syntax) {
 			path := strings.Join(selector.Path, ".")
 			if strings.HasPrefix(path+".", "output.status.") || len(selector.Path) > 2 && selector.Path[0] == outputsField && selector.Path[2] == statusField {
 				problems = append(problems, cue.Problem{Position: cue.FormatPosition(selector.Position), Message: "the trait reads context." + path +

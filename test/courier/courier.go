@@ -114,28 +114,28 @@ func (c *Courier) Deliver(_ context.Context, d dispatch.Delivery) error {
 }
 
 // Read returns the feedback for a delivery.
-func (c *Courier) Read(_ context.Context, d dispatch.Delivery) (dispatch.Reading, error) {
+func (c *Courier) Read(_ context.Context, d dispatch.Delivery) (dispatch.Feedback, error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	c.Reads++
 	work, exists := c.Works[d.Cluster][d.Content.WorkName()]
 	switch {
 	case work.Deleting:
-		return dispatch.Reading{State: dispatch.Unknown, Reason: dispatch.ReasonTerminating}, nil
+		return dispatch.Feedback{State: dispatch.Unknown, Reason: dispatch.ReasonTerminating}, nil
 	case !exists || !d.Content.Is(work.Annotations[dispatch.ContentHashAnnotation]) || work.Annotations["epoch"] != c.SigningEpoch:
-		return dispatch.Reading{State: dispatch.Unknown, Reason: dispatch.ReasonNotDispatched}, nil
+		return dispatch.Feedback{State: dispatch.Unknown, Reason: dispatch.ReasonNotDispatched}, nil
 	case c.Down[d.Cluster]:
-		return dispatch.Reading{State: dispatch.Unknown, Reason: dispatch.ReasonClusterUnavailable}, nil
+		return dispatch.Feedback{State: dispatch.Unknown, Reason: dispatch.ReasonClusterUnavailable}, nil
 	case c.Late && (c.Sick[work.Object] || c.Sick[d.Cluster]):
-		return dispatch.Reading{State: dispatch.Unhealthy, Reason: condition.ReasonProgressDeadlineExceeded}, nil
+		return dispatch.Feedback{State: dispatch.Unhealthy, Reason: condition.ReasonProgressDeadlineExceeded}, nil
 	case c.Sick[work.Object], c.Sick[d.Cluster]:
-		return dispatch.Reading{State: dispatch.Unhealthy, Reason: condition.ReasonProgressing}, nil
+		return dispatch.Feedback{State: dispatch.Unhealthy, Reason: condition.ReasonProgressing}, nil
 	}
-	return dispatch.Reading{State: dispatch.Healthy, Reason: condition.ReasonHealthy}, nil
+	return dispatch.Feedback{State: dispatch.Healthy, Reason: condition.ReasonHealthy}, nil
 }
 
 // ReadLive is the same as Read.
-func (c *Courier) ReadLive(ctx context.Context, d dispatch.Delivery) (dispatch.Reading, error) {
+func (c *Courier) ReadLive(ctx context.Context, d dispatch.Delivery) (dispatch.Feedback, error) {
 	return c.Read(ctx, d)
 }
 

@@ -154,6 +154,6 @@ func (p *pass) abandon(step Step) {
 		p.engine.options.GiveUp(func(step workflow.Identity) bool {
 			return step.Component.UID == p.change.Component.UID && step.Step == member.Name
 		})
-		p.run.Leftover = append(p.run.Leftover, workflow.GivenUp([]workflow.StepStatus{*status})...)
+		p.run.Leftover = append(p.run.Leftover, workflow.AbandonedJobs([]workflow.StepStatus{*status})...)
 	}
 }

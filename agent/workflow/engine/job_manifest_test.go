@@ -26,7 +26,7 @@ func TestRunJobUsesManifestNamespace(t *testing.T) {
 	if job.Namespace != otherNamespace || job.Labels["team"] != "db" || job.Spec.TTLSecondsAfterFinished != nil {
 		t.Errorf("the Job is %s", pretty(job))
 	}
-	if left := workflow.GivenUp(run.Steps); !slices.Equal(left, []string{id}) {
+	if left := workflow.AbandonedJobs(run.Steps); !slices.Equal(left, []string{id}) {
 		t.Errorf("the next change would look for %v", left)
 	}
 }

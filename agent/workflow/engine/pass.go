@@ -139,7 +139,7 @@ func (p *pass) firstFailure() *workflow.StepStatus {
 // finish moves the run to a final phase. Sub-steps may still be running.
 func (p *pass) finish(phase workflow.Phase, message string) {
 	p.run.Phase, p.run.Message, p.run.FinishedAt = phase, truncate(message), &p.now
-	p.run.Leftover = append(p.run.Leftover, workflow.GivenUp(p.run.Steps)...)
+	p.run.Leftover = append(p.run.Leftover, workflow.AbandonedJobs(p.run.Steps)...)
 	p.recheck = 0
 }
 

@@ -79,7 +79,7 @@ func (p *pass) scope(ctx context.Context) (Scope, error) {
 }
 
 // workflow returns context.workflow: the state of earlier changes, overlaid with this run's.
-func (p *pass) workflow() map[string]any { return p.run.Over(p.change.Context.Workflow) }
+func (p *pass) workflow() map[string]any { return p.run.Overlay(p.change.Context.Workflow) }
 
 // encode marshals value. It cannot fail for values that came from JSON or CUE.
 func encode(value any) (json.RawMessage, error) { return json.Marshal(value) }

@@ -44,7 +44,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		r.prober.poll(order, nil)
 		return owner.RequeueOnConflict(r.finalize(ctx, order))
 	}
-	if err := r.writer.Keep(ctx, order); err != nil {
+	if err := r.writer.AddFinalizer(ctx, order); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
 	// 1. Gather the facts.
@@ -90,7 +90,7 @@ func sooner(a, b time.Duration) time.Duration {
 // finalize deletes the order's unpublished revisions, and removes the finalizer of a deleted order. If the order was
 // stopped permanently, its published revisions are labeled, so that they stay stopped after it is gone.
 func (r *Reconciler) finalize(ctx context.Context, order *changev1alpha1.ChangeOrder) error {
-	if !r.writer.IsKept(order) {
+	if !r.writer.HasFinalizer(order) {
 		return nil
 	}
 	if err := r.endDeleted(ctx, order); err != nil {
@@ -120,7 +120,7 @@ func (r *Reconciler) finalize(ctx context.Context, order *changev1alpha1.ChangeO
 	if order.DeletionTimestamp.IsZero() { // keep the finalizer: a later deletion may have to label the revisions
 		return nil
 	}
-	return r.writer.Release(ctx, order)
+	return r.writer.RemoveFinalizer(ctx, order)
 }
 
 // delete deletes an unpublished revision. The preconditions protect a revision that was published concurrently.

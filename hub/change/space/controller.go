@@ -52,7 +52,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if space.TargetsHub() { // see package hubtarget
 		return ctrl.Result{}, nil
 	}
-	if err := r.writer.Keep(ctx, space); err != nil {
+	if err := r.writer.AddFinalizer(ctx, space); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
 	published, err := packages.Published(ctx, r.hubClient, space.Namespace, space.Spec.Package.Repository, space.Spec.Package.Name)
@@ -175,7 +175,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, before, next *changev1alph
 
 // reconcileDelete deletes the released objects, and removes the finalizer once they are gone from the clusters.
 func (r *Reconciler) reconcileDelete(ctx context.Context, space *changev1alpha1.Space) (ctrl.Result, error) {
-	if !r.writer.IsKept(space) {
+	if !r.writer.HasFinalizer(space) {
 		return ctrl.Result{}, nil
 	}
 	if err := r.record(ctx, space, slices.Concat(editsOf(space), deletionOf(space))); err != nil {
@@ -195,5 +195,5 @@ func (r *Reconciler) reconcileDelete(ctx context.Context, space *changev1alpha1.
 	if err := r.dropChunks(ctx, space); err != nil {
 		return ctrl.Result{}, err
 	}
-	return owner.RequeueOnConflict(r.writer.Release(ctx, space))
+	return owner.RequeueOnConflict(r.writer.RemoveFinalizer(ctx, space))
 }

@@ -79,7 +79,7 @@ var classes = map[string]Class{
 	condition.ReasonClaimed: Conflict,
 }
 
-// Of returns the class of the reason of a dispatch.Reading, or of a condition of an Application or a ValdOperatorRelease.
+// Of returns the class of the reason of a dispatch.Feedback, or of a condition of an Application or a ValdOperatorRelease.
 func Of(reason string) Class { return classes[reason] }
 
 // NeedsAttention reports whether a user should investigate. These reasons are shown as failures.
