@@ -149,7 +149,7 @@ func (f *Existing) Reconnect(ctx context.Context, spoke string) error {
 
 func (f *Existing) control(ctx context.Context, action, agent, spoke string) error {
 	if f.options.Agents == nil {
-		return fmt.Errorf("cannot %s the %s agent of %s: nothing is given that does it", action, agent, spoke)
+		return fmt.Errorf("cannot %s the %s agent of %s: no agent control is configured", action, agent, spoke)
 	}
 	if err := f.options.Agents(ctx, action, agent, spoke); err != nil {
 		return fmt.Errorf("cannot %s the %s agent of %s: %w", action, agent, spoke, err)

@@ -16,7 +16,7 @@ type link struct {
 	dialer *connrotation.Dialer
 }
 
-var errCut = errors.New("the way to the hub is cut")
+var errCut = errors.New("disconnected from the hub")
 
 func newLink() *link {
 	return &link{dialer: connrotation.NewDialer((&net.Dialer{}).DialContext)}

@@ -155,7 +155,7 @@ func (f *Embedded) StopWorkAgent(_ context.Context, name string) error {
 func (f *Embedded) serviceAccountConfig(ctx context.Context, plane *embedded.ControlPlane, namespace, account, file string) (*rest.Config, error) {
 	path := filepath.Join(plane.Dir(), file+".kubeconfig")
 	if err := plane.TokenKubeconfig(ctx, namespace, account, path); err != nil {
-		return nil, fmt.Errorf("taking on ServiceAccount %s/%s of %s: %w", namespace, account, plane.Name(), err)
+		return nil, fmt.Errorf("authenticating as ServiceAccount %s/%s of %s: %w", namespace, account, plane.Name(), err)
 	}
 	return clientcmd.BuildConfigFromFlags("", path)
 }
