@@ -37,7 +37,7 @@ func (e *ExitError) Error() string {
 	case e.LogFile == "":
 		return fmt.Sprintf("%s %s", e.Name, status)
 	case len(e.LogTail) == 0:
-		return fmt.Sprintf("%s %s without a word in %s", e.Name, status, e.LogFile)
+		return fmt.Sprintf("%s %s with no output in %s", e.Name, status, e.LogFile)
 	}
 	return fmt.Sprintf("%s %s; the end of %s:\n  %s", e.Name, status, e.LogFile, strings.Join(e.LogTail, "\n  "))
 }
