@@ -12,8 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/internal/reconcile"
 )
 
-// recordResync is how often the cached records are gone through although nothing changed, as a
-// precaution.
+// recordResync is the resync period of the AppliedManifestWork informer, as a safety net.
 const recordResync = 21 * time.Hour
 
 // Agent is the work agent of one managed cluster.
@@ -22,8 +21,8 @@ type Agent struct {
 	clients *clients
 }
 
-// New prepares an agent. It contacts neither cluster. It fails when a required option is missing
-// or a config is not usable.
+// New returns an agent without contacting either cluster. It fails if a required option is missing or a config is
+// invalid.
 func New(options Options) (*Agent, error) {
 	options, err := options.withDefaults()
 	if err != nil {
@@ -31,15 +30,14 @@ func New(options Options) (*Agent, error) {
 	}
 	clients, err := newClients(options)
 	if err != nil {
-		return nil, fmt.Errorf("cannot make the work agent's clients for cluster %s: %w", options.ClusterName, err)
+		return nil, fmt.Errorf("cannot create the work agent's clients for cluster %s: %w", options.ClusterName, err)
 	}
 	return &Agent{options: options, clients: clients}, nil
 }
 
-// Run works until ctx ends and returns when all it started has ended. Whatever was under way is
-// cut off, as by a crash; the next Run, of this agent or of another of the same ID, carries on.
-// It returns nil, or the reason why it could not start. Errors of single works are logged to the
-// logger in ctx, reported in the works where they belong there, and tried again.
+// Run runs the agent until ctx is done and waits for its goroutines to exit. In-flight operations are aborted, and
+// resumed by the next Run with the same agent ID. Run returns an error only if it cannot start. Reconcile errors are
+// logged to the logger in ctx, reported in the work's status if applicable, and retried.
 func (a *Agent) Run(ctx context.Context) error {
 	defer a.clients.close()
 	works, err := a.clients.hub.informer()
@@ -61,7 +59,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { works.Run(ctx.Done()); return nil })
 	group.Go(func() error { recordInformer.Informer().Run(ctx.Done()); return nil })
-	// Before both caches are full, a work that is only not known yet looks deleted.
+	// Until both caches have synced, a work that is not cached yet would appear deleted.
 	cache.WaitForCacheSync(ctx.Done(), works.HasSynced, recordInformer.Informer().HasSynced)
 	group.Go(func() error { loops.works.Run(ctx, loops.works.sync); return nil })
 	group.Go(func() error { loops.records.Run(ctx, loops.records.sync); return nil })
@@ -69,10 +67,9 @@ func (a *Agent) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// newLoops builds the three loops over the two caches.
 func (a *Agent) newLoops(informer cache.SharedIndexInformer, records *recordClient) *loops {
 	works := workLister{store: informer.GetStore(), namespace: a.options.ClusterName, written: &a.clients.hub.written}
-	unchanged := newApplyCache()
+	applied := newApplyCache()
 	status := &statusLoop{
 		Loop:      reconcile.New("status"),
 		hubClient: a.clients.hub,
@@ -83,31 +80,31 @@ func (a *Agent) newLoops(informer cache.SharedIndexInformer, records *recordClie
 	status.objects = &objectReader{
 		spokeClient: a.clients.spoke,
 		works:       informer.GetIndexer(),
-		changed:     status.Queue.Add,
+		onChange:    status.Queue.Add,
 		limit:       a.options.MaxFeedbackWatch,
 		watches:     map[watchKey]*watch{},
 	}
 	work := &workLoop{
-		Loop:        reconcile.New("work"),
-		hubClient:   a.clients.hub,
-		spokeClient: a.clients.spoke,
-		works:       works,
-		records:     records,
-		applier:     &applier{spokeClient: a.clients.spoke, unchanged: unchanged},
-		mapper:      a.clients.mapper,
-		watches:     status.objects,
-		resync:      a.options.ResyncInterval,
-		pruning:     newPruningBackoff(),
+		Loop:         reconcile.New("work"),
+		hubClient:    a.clients.hub,
+		spokeClient:  a.clients.spoke,
+		works:        works,
+		records:      records,
+		applier:      &applier{spokeClient: a.clients.spoke, cache: applied},
+		mapper:       a.clients.mapper,
+		watches:      status.objects,
+		resync:       a.options.ResyncInterval,
+		pruneBackoff: newPruneBackoff(),
 	}
 	record := &recordLoop{
-		Loop:        reconcile.New("record"),
-		spokeClient: a.clients.spoke,
-		works:       works,
-		records:     records,
-		watches:     status.objects,
-		unchanged:   unchanged,
-		grace:       a.options.EvictionGracePeriod,
-		removing:    newRemovingBackoff(),
+		Loop:          reconcile.New("record"),
+		spokeClient:   a.clients.spoke,
+		works:         works,
+		records:       records,
+		watches:       status.objects,
+		applyCache:    applied,
+		grace:         a.options.EvictionGracePeriod,
+		removeBackoff: newRemoveBackoff(),
 	}
 	return &loops{works: work, records: record, status: status}
 }

@@ -14,15 +14,15 @@ import (
 // fieldManager owns the fields that the agent writes, unless a work names another manager.
 const fieldManager = workv1.DefaultFieldManager
 
-// outcome is what came of applying one manifest.
-type outcome struct {
+// applyResult is the result of applying one manifest.
+type applyResult struct {
 	meta workv1.ManifestResourceMeta
-	live *unstructured.Unstructured // the object as the apply left it; nil when it was not written or read
+	live *unstructured.Unstructured // nil if the object was neither written nor read
 	err  error
 }
 
-// fieldConflict is a server-side apply that somebody else's fields stood in the way of. Trying
-// again soon would not help, so it is only reported.
+// fieldConflict is a server-side apply conflict with another field manager. It is reported but not retried with
+// backoff.
 type fieldConflict struct{ cause error }
 
 func (e *fieldConflict) Error() string { return e.cause.Error() }
@@ -30,25 +30,25 @@ func (e *fieldConflict) Error() string { return e.cause.Error() }
 // applier applies manifests to the spoke by their update strategies.
 type applier struct {
 	spokeClient spokeClient
-	unchanged   *applyCache
+	cache       *applyCache
 }
 
-// applyAll applies the manifests in the order of their kinds and returns the outcomes in the
-// order of the work. A manifest that fails does not stop the others.
-func (a *applier) applyAll(ctx context.Context, work *manifestWork, manifests []manifest, owner metav1.OwnerReference) []outcome {
-	outcomes := make([]outcome, len(manifests))
+// applyAll applies the manifests in rank order and returns the results in their original order. It continues after
+// failures.
+func (a *applier) applyAll(ctx context.Context, work *manifestWork, manifests []manifest, owner metav1.OwnerReference) []applyResult {
+	results := make([]applyResult, len(manifests))
 	for _, m := range inApplyOrder(manifests) {
-		result := outcome{meta: m.meta, err: m.err}
+		result := applyResult{meta: m.meta, err: m.err}
 		if m.err == nil {
 			want := ownership{reference: owner, released: orphaned(m.meta, work.Spec.DeleteOption)}
 			result.live, result.err = a.apply(ctx, m, want, selectConfig(m.meta, work.Spec.ManifestConfigs))
 		}
-		outcomes[m.meta.Ordinal] = result
+		results[m.meta.Ordinal] = result
 	}
-	return outcomes
+	return results
 }
 
-// apply returns the live object, which is nil under ReadOnly: nothing was asked.
+// apply applies one manifest and returns the live object, or nil for the ReadOnly strategy.
 func (a *applier) apply(ctx context.Context, m manifest, want ownership, config manifestConfig) (*unstructured.Unstructured, error) {
 	strategy := workv1.UpdateStrategy{Type: workv1.UpdateStrategyTypeUpdate}
 	if config.UpdateStrategy != nil {
@@ -66,7 +66,7 @@ func (a *applier) apply(ctx context.Context, m manifest, want ownership, config 
 	}
 }
 
-// createOnly creates the object when it is absent; when it is there, only its owner is seen to.
+// createOnly creates the object if it is absent, and otherwise only updates its owner reference.
 func (a *applier) createOnly(ctx context.Context, m manifest, want ownership) (*unstructured.Unstructured, error) {
 	live, err := a.spokeClient.get(ctx, m.meta)
 	if apierrors.IsNotFound(err) {
@@ -79,11 +79,11 @@ func (a *applier) createOnly(ctx context.Context, m manifest, want ownership) (*
 }
 
 func (a *applier) create(ctx context.Context, m manifest, want ownership) (*unstructured.Unstructured, error) {
-	return a.spokeClient.of(m.meta).Create(ctx, toCreate(m.object, want), metav1.CreateOptions{})
+	return a.spokeClient.resourceFor(m.meta).Create(ctx, toCreate(m.object, want), metav1.CreateOptions{})
 }
 
-// serverSideApply sends the manifest as it is. The owner is merged by a patch of its own: in
-// the applied fields, two works with one field manager would take each other's owner away.
+// serverSideApply applies the manifest and patches the owner reference separately. If the reference were applied too,
+// works that share a field manager would remove each other's.
 func (a *applier) serverSideApply(
 	ctx context.Context, m manifest, want ownership, config *workv1.ServerSideApplyConfig,
 ) (*unstructured.Unstructured, error) {
@@ -92,9 +92,9 @@ func (a *applier) serverSideApply(
 		options.Force = config.Force
 		options.FieldManager = cmp.Or(config.FieldManager, fieldManager)
 	}
-	// A null creation time makes the API server raise the generation at each apply.
+	// A null creationTimestamp would increment the generation on every apply.
 	dropNullCreationTimes(m.object.Object)
-	live, err := a.spokeClient.of(m.meta).Apply(ctx, m.meta.Name, m.object, options)
+	live, err := a.spokeClient.resourceFor(m.meta).Apply(ctx, m.meta.Name, m.object, options)
 	if apierrors.IsConflict(err) {
 		return nil, &fieldConflict{cause: err}
 	}
@@ -122,10 +122,10 @@ func dropNullCreationTimes(value any) {
 	}
 }
 
-// retryable joins the errors that are worth trying again soon.
-func retryable(outcomes []outcome) error {
+// retryable joins all errors except field conflicts.
+func retryable(results []applyResult) error {
 	var errs []error
-	for _, result := range outcomes {
+	for _, result := range results {
 		var conflict *fieldConflict
 		if result.err != nil && !errors.As(result.err, &conflict) {
 			errs = append(errs, result.err)

@@ -9,9 +9,8 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 )
 
-// applyCache remembers of each object which manifest it was last updated to and the version
-// that came out. While both are the same there is nothing to write, even where the API server's
-// defaults make the object differ from its manifest.
+// applyCache stores each object's last applied manifest hash and the resulting resourceVersion. While both match, the
+// update is skipped even if defaulting makes the object differ from its manifest.
 type applyCache struct {
 	mutex   sync.Mutex
 	applied map[workv1.ResourceIdentifier]appliedVersion
@@ -26,29 +25,29 @@ func newApplyCache() *applyCache {
 	return &applyCache{applied: map[workv1.ResourceIdentifier]appliedVersion{}}
 }
 
-// since tells whether neither manifest nor object has changed since the last record.
-func (c *applyCache) since(m manifest, want ownership, live *unstructured.Unstructured) bool {
-	now, err := versionOf(m, want, live)
+// upToDate reports whether the manifest and the object are unchanged since the last apply.
+func (c *applyCache) upToDate(m manifest, want ownership, live *unstructured.Unstructured) bool {
+	current, err := versionOf(m, want, live)
 	if err != nil {
 		return false
 	}
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	return c.applied[identifierOf(m.meta)] == now
+	return c.applied[identifierOf(m.meta)] == current
 }
 
-// record notes what the object was updated to.
+// record stores the result of an apply.
 func (c *applyCache) record(m manifest, want ownership, live *unstructured.Unstructured) {
-	now, err := versionOf(m, want, live)
+	current, err := versionOf(m, want, live)
 	if err != nil {
 		return
 	}
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	c.applied[identifierOf(m.meta)] = now
+	c.applied[identifierOf(m.meta)] = current
 }
 
-// forget drops the record of an object that is no longer a work's.
+// forget removes the entry of a pruned object.
 func (c *applyCache) forget(object workv1.ResourceIdentifier) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 )
 
-// clients are an agent's ways to its two clusters.
+// clients holds the agent's hub and spoke clients.
 type clients struct {
 	hub     *hubClient
 	spoke   spokeClient
@@ -21,7 +21,7 @@ type clients struct {
 	connections []*http.Client
 }
 
-// newClients makes the clients. It contacts neither cluster: the mapper asks when it has to.
+// newClients creates the clients without contacting either cluster. Discovery is lazy.
 func newClients(options Options) (*clients, error) {
 	hubHTTP, err := rest.HTTPClientFor(options.HubConfig)
 	if err != nil {
@@ -56,7 +56,7 @@ func newClients(options Options) (*clients, error) {
 	}, nil
 }
 
-// close closes the connections that nobody uses; those in use may be other clients' too.
+// close closes idle connections only, because active ones may be shared with other clients.
 func (c *clients) close() {
 	for _, connection := range c.connections {
 		utilnet.CloseIdleConnectionsFor(connection.Transport)

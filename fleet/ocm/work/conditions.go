@@ -10,34 +10,33 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 )
 
-// withOutcomes is the status after an apply of that generation: the manifests are those of the
-// outcomes, and each keeps the conditions and the feedback that its object had before. The
-// feedback may thus be older than the Applied condition beside it.
-func withOutcomes(status workv1.ManifestWorkStatus, outcomes []outcome, generation int64) workv1.ManifestWorkStatus {
+// withApplyResults returns the status after applying the given generation, with one entry per result. Each entry keeps
+// its previous conditions and feedback, so the feedback may be older than the Applied condition.
+func withApplyResults(status workv1.ManifestWorkStatus, results []applyResult, generation int64) workv1.ManifestWorkStatus {
 	next := *status.DeepCopy()
 	before := status.ResourceStatus.Manifests
-	next.ResourceStatus.Manifests = make([]workv1.ManifestCondition, len(outcomes))
+	next.ResourceStatus.Manifests = make([]workv1.ManifestCondition, len(results))
 	failed := false
-	for i, result := range outcomes {
+	for i, result := range results {
 		condition := manifestApplied(result.err, generation)
 		failed = failed || condition.Status == metav1.ConditionFalse
 
 		manifest := workv1.ManifestCondition{ResourceMeta: result.meta}
-		if known := findManifest(before, result.meta); known != nil {
-			manifest.StatusFeedbacks = known.StatusFeedbacks
-			manifest.Conditions = slices.Clone(known.Conditions)
+		if existing := findManifest(before, result.meta); existing != nil {
+			manifest.StatusFeedbacks = existing.StatusFeedbacks
+			manifest.Conditions = slices.Clone(existing.Conditions)
 		}
 		setForGeneration(&manifest.Conditions, condition)
 		next.ResourceStatus.Manifests[i] = manifest
 	}
-	if len(outcomes) > 0 {
+	if len(results) > 0 {
 		meta.SetStatusCondition(&next.Conditions, workApplied(failed, generation))
 	}
 	return next
 }
 
-// findManifest finds the object's entry: the very same one, or the only one that differs in its
-// place in the work alone, so that entries follow their objects when manifests are reordered.
+// findManifest returns the entry for object. Without an exact match it falls back to a unique entry that differs only
+// in ordinal, so that entries survive a reordering of the manifests.
 func findManifest(manifests []workv1.ManifestCondition, object workv1.ManifestResourceMeta) *workv1.ManifestCondition {
 	var moved *workv1.ManifestCondition
 	count := 0
@@ -61,11 +60,10 @@ func withoutOrdinal(object workv1.ManifestResourceMeta) workv1.ManifestResourceM
 	return object
 }
 
-// setForGeneration sets a condition whose transition time also moves when only the generation
-// that it speaks of has changed.
+// setForGeneration sets a condition and resets its transition time if the observed generation changed.
 func setForGeneration(conditions *[]metav1.Condition, condition metav1.Condition) {
-	known := meta.FindStatusCondition(*conditions, condition.Type)
-	if known != nil && known.ObservedGeneration != condition.ObservedGeneration {
+	existing := meta.FindStatusCondition(*conditions, condition.Type)
+	if existing != nil && existing.ObservedGeneration != condition.ObservedGeneration {
 		meta.RemoveStatusCondition(conditions, condition.Type)
 	}
 	meta.SetStatusCondition(conditions, condition)
@@ -113,7 +111,8 @@ func workDeleting(generation int64) metav1.Condition {
 	}
 }
 
-// manifestAvailable says what reading the object means: whether it exists, not whether it works.
+// manifestAvailable converts the result of a read to the Available condition, which reports existence rather than
+// health.
 func manifestAvailable(object workv1.ManifestResourceMeta, err error) metav1.Condition {
 	condition := metav1.Condition{
 		Type:    workv1.ManifestAvailable,
@@ -122,7 +121,7 @@ func manifestAvailable(object workv1.ManifestResourceMeta, err error) metav1.Con
 		Message: "Resource is available",
 	}
 	switch {
-	case !complete(object):
+	case !hasCompleteMeta(object):
 		condition.Status = metav1.ConditionUnknown
 		condition.Reason = "IncompleteResourceMeta"
 		condition.Message = "Resource meta is incomplete"
@@ -138,7 +137,7 @@ func manifestAvailable(object workv1.ManifestResourceMeta, err error) metav1.Con
 	return condition
 }
 
-// workAvailable sums up the manifests: one that is missing outweighs one that is unknown.
+// workAvailable aggregates the manifests' Available conditions. False takes precedence over Unknown.
 func workAvailable(manifests []workv1.ManifestCondition, generation int64) metav1.Condition {
 	count := map[metav1.ConditionStatus]int{}
 	for _, manifest := range manifests {

@@ -22,31 +22,31 @@ func TestFindManifest(t *testing.T) {
 	manifests := []workv1.ManifestCondition{
 		entry(object(0, "a")), entry(object(1, "b")), entry(object(2, "twice")), entry(object(3, "twice")), entry(workv1.ManifestResourceMeta{Ordinal: 4}),
 	}
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		object workv1.ManifestResourceMeta
 		want   int // -1: none
 	}{
-		"where it was":            {object(1, "b"), 1},
+		"same ordinal":            {object(1, "b"), 1},
 		"moved":                   {object(5, "a"), 0},
 		"new":                     {object(0, "c"), -1},
-		"twice, where it was":     {object(3, "twice"), 3},
-		"twice, moved":            {object(5, "twice"), -1},
-		"unparsed, where it was":  {workv1.ManifestResourceMeta{Ordinal: 4}, 4},
-		"unparsed is not another": {workv1.ManifestResourceMeta{Ordinal: 5}, -1},
+		"duplicate, same ordinal": {object(3, "twice"), 3},
+		"duplicate, moved":        {object(5, "twice"), -1},
+		"unparsed, same ordinal":  {workv1.ManifestResourceMeta{Ordinal: 4}, 4},
+		"unparsed, moved":         {workv1.ManifestResourceMeta{Ordinal: 5}, -1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := -1
-			if found := findManifest(manifests, row.object); found != nil {
+			if found := findManifest(manifests, tc.object); found != nil {
 				got = int(found.ResourceMeta.Ordinal)
 			}
-			if got != row.want {
-				t.Errorf("entry %d, want %d", got, row.want)
+			if got != tc.want {
+				t.Errorf("entry %d, want %d", got, tc.want)
 			}
 		})
 	}
 }
 
-func TestWithOutcomes(t *testing.T) {
+func TestWithApplyResults(t *testing.T) {
 	healthy := true
 	past := metav1.NewTime(time.Now().Add(-time.Hour).Truncate(time.Second))
 	before := workv1.ManifestWorkStatus{
@@ -63,12 +63,12 @@ func TestWithOutcomes(t *testing.T) {
 		}}},
 	}
 
-	same := withOutcomes(before, []outcome{{meta: object(0, "a")}}, 1)
+	same := withApplyResults(before, []applyResult{{meta: object(0, "a")}}, 1)
 	if same.Conditions[0].LastTransitionTime != past || same.ResourceStatus.Manifests[0].Conditions[0].LastTransitionTime != past {
 		t.Errorf("transition times have moved without a change: %+v", same)
 	}
 
-	next := withOutcomes(before, []outcome{{meta: object(0, "b")}, {meta: object(1, "a")}}, 2)
+	next := withApplyResults(before, []applyResult{{meta: object(0, "b")}, {meta: object(1, "a")}}, 2)
 	if next.Conditions[0].LastTransitionTime != past || next.Conditions[0].ObservedGeneration != 2 {
 		t.Errorf("the work's condition must move to the new generation and keep its time: %+v", next.Conditions[0])
 	}
@@ -78,10 +78,10 @@ func TestWithOutcomes(t *testing.T) {
 		t.Errorf("the manifest's condition must move to the new generation with a new time: %+v", condition)
 	}
 	if meta.FindStatusCondition(moved.Conditions, "Available") == nil || len(moved.StatusFeedbacks.Values) != 1 {
-		t.Errorf("the manifest must keep what else was known of it: %+v", moved)
+		t.Errorf("the manifest lost its other conditions or feedback: %+v", moved)
 	}
 
-	failed := withOutcomes(before, []outcome{{meta: object(0, "a"), err: errors.New("no luck")}}, 2)
+	failed := withApplyResults(before, []applyResult{{meta: object(0, "a"), err: errors.New("no luck")}}, 2)
 	if condition := failed.Conditions[0]; condition.Status != "False" || condition.Reason != "AppliedManifestWorkFailed" {
 		t.Errorf("the work's condition: %+v", condition)
 	}
@@ -90,15 +90,15 @@ func TestWithOutcomes(t *testing.T) {
 		t.Errorf("the manifest's condition: %+v", condition)
 	}
 
-	empty := withOutcomes(before, nil, 2)
+	empty := withApplyResults(before, nil, 2)
 	if diff := cmp.Diff(before.Conditions, empty.Conditions); diff != "" || len(empty.ResourceStatus.Manifests) != 0 {
 		t.Errorf("without manifests the conditions stay (-want +got):\n%s", diff)
 	}
 }
 
 func TestWorkAvailable(t *testing.T) {
-	for name, row := range map[string]struct {
-		statuses []metav1.ConditionStatus // "" is a manifest that nobody has looked at
+	for name, tc := range map[string]struct {
+		statuses []metav1.ConditionStatus // "": no Available condition
 		want     metav1.ConditionStatus
 		message  string
 	}{
@@ -107,11 +107,11 @@ func TestWorkAvailable(t *testing.T) {
 		"one unknown":           {[]metav1.ConditionStatus{"Unknown", "True"}, "Unknown", "1 of 2 resources have unknown status"},
 		"missing beats unknown": {[]metav1.ConditionStatus{"Unknown", "False", "True"}, "False", "1 of 3 resources are not available"},
 		"none":                  {nil, "Unknown", "cannot get any available resource "},
-		"nobody has looked":     {[]metav1.ConditionStatus{""}, "Unknown", "cannot get any available resource "},
+		"not yet observed":      {[]metav1.ConditionStatus{""}, "Unknown", "cannot get any available resource "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var manifests []workv1.ManifestCondition
-			for _, status := range row.statuses {
+			for _, status := range tc.statuses {
 				manifest := workv1.ManifestCondition{}
 				if status != "" {
 					manifest.Conditions = []metav1.Condition{{Type: "Available", Status: status}}
@@ -119,8 +119,8 @@ func TestWorkAvailable(t *testing.T) {
 				manifests = append(manifests, manifest)
 			}
 			got := workAvailable(manifests, 3)
-			if got.Status != row.want || got.Message != row.message || got.ObservedGeneration != 3 {
-				t.Errorf("condition %+v, want %s %q", got, row.want, row.message)
+			if got.Status != tc.want || got.Message != tc.message || got.ObservedGeneration != 3 {
+				t.Errorf("condition %+v, want %s %q", got, tc.want, tc.message)
 			}
 		})
 	}

@@ -7,9 +7,8 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 )
 
-// selectConfig merges what the configs of a work ask for one manifest. Feedback rules and
-// update strategy each come from the first matching config that has any; the scrape type comes
-// from the last matching one. A scrape type alone asks for nothing.
+// selectConfig merges the configs that match object. The first match that sets feedback rules or an update strategy
+// wins; for the scrape type the last match wins. A scrape type on its own is ignored.
 func selectConfig(object workv1.ManifestResourceMeta, configs []manifestConfig) manifestConfig {
 	var selected manifestConfig
 	for _, config := range configs {
@@ -33,7 +32,7 @@ func selectConfig(object workv1.ManifestResourceMeta, configs []manifestConfig) 
 	return selected
 }
 
-// matches tells whether the identifier means the object. Its name and namespace may hold "*".
+// matches reports whether identifier selects object. Its name and namespace may contain "*".
 func matches(object workv1.ManifestResourceMeta, identifier workv1.ResourceIdentifier) bool {
 	return object.Group == identifier.Group &&
 		object.Resource == identifier.Resource &&

@@ -17,25 +17,25 @@ func TestSelectConfig(t *testing.T) {
 		rulesA   = `"feedbackRules":[{"type":"JSONPaths","jsonPaths":[{"name":"a","path":".a"}]}]`
 		rulesB   = `"feedbackRules":[{"type":"JSONPaths","jsonPaths":[{"name":"b","path":".b"}]}]`
 	)
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		configs  string
 		rule     string
 		strategy workv1.UpdateStrategyType
 		scrape   scrapeType
 	}{
-		"none":                       {`[]`, "", "", ""},
-		"no match":                   {`[{` + other + `,` + rulesA + `}]`, "", "", ""},
-		"match":                      {`[{` + matching + `,` + rulesA + `,"feedbackScrapeType":"Watch"}]`, "a", "", scrapeWatch},
-		"wildcards":                  {`[{` + globbing + `,` + rulesA + `}]`, "a", "", ""},
-		"first rules win":            {`[{` + matching + `,` + rulesA + `},{` + globbing + `,` + rulesB + `}]`, "a", "", ""},
-		"rules and strategy apart":   {`[{` + matching + `,"updateStrategy":{"type":"ReadOnly"}},{` + globbing + `,` + rulesB + `}]`, "b", "ReadOnly", ""},
-		"last scrape type wins":      {`[{` + matching + `,` + rulesA + `,"feedbackScrapeType":"Watch"},{` + globbing + `,"feedbackScrapeType":"Poll"}]`, "a", "", scrapePoll},
-		"scrape type alone is void":  {`[{` + matching + `,"feedbackScrapeType":"Watch"}]`, "", "", ""},
-		"scrape type of condition's": {`[{` + matching + `,"conditionRules":[{"condition":"C","type":"CEL"}],"feedbackScrapeType":"Watch"}]`, "", "", scrapeWatch},
+		"none":                         {`[]`, "", "", ""},
+		"no match":                     {`[{` + other + `,` + rulesA + `}]`, "", "", ""},
+		"match":                        {`[{` + matching + `,` + rulesA + `,"feedbackScrapeType":"Watch"}]`, "a", "", scrapeWatch},
+		"wildcards":                    {`[{` + globbing + `,` + rulesA + `}]`, "a", "", ""},
+		"first rules win":              {`[{` + matching + `,` + rulesA + `},{` + globbing + `,` + rulesB + `}]`, "a", "", ""},
+		"merged from two configs":      {`[{` + matching + `,"updateStrategy":{"type":"ReadOnly"}},{` + globbing + `,` + rulesB + `}]`, "b", "ReadOnly", ""},
+		"last scrape type wins":        {`[{` + matching + `,` + rulesA + `,"feedbackScrapeType":"Watch"},{` + globbing + `,"feedbackScrapeType":"Poll"}]`, "a", "", scrapePoll},
+		"scrape type alone is ignored": {`[{` + matching + `,"feedbackScrapeType":"Watch"}]`, "", "", ""},
+		"with condition rules":         {`[{` + matching + `,"conditionRules":[{"condition":"C","type":"CEL"}],"feedbackScrapeType":"Watch"}]`, "", "", scrapeWatch},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var configs []manifestConfig
-			if err := json.Unmarshal([]byte(row.configs), &configs); err != nil {
+			if err := json.Unmarshal([]byte(tc.configs), &configs); err != nil {
 				t.Fatal(err)
 			}
 			got := selectConfig(object, configs)
@@ -47,14 +47,14 @@ func TestSelectConfig(t *testing.T) {
 			if got.UpdateStrategy != nil {
 				strategy = got.UpdateStrategy.Type
 			}
-			if diff := cmp.Diff([]any{row.rule, row.strategy, row.scrape}, []any{rule, strategy, got.FeedbackScrapeType}); diff != "" {
+			if diff := cmp.Diff([]any{tc.rule, tc.strategy, tc.scrape}, []any{rule, strategy, got.FeedbackScrapeType}); diff != "" {
 				t.Errorf("rule, strategy, scrape type (-want +got):\n%s", diff)
 			}
 		})
 	}
 }
 
-func TestManifestWorkKeepsTheScrapeType(t *testing.T) {
+func TestManifestWorkKeepsScrapeType(t *testing.T) {
 	work := &manifestWork{}
 	err := json.Unmarshal([]byte(`{
 		"metadata": {"name": "w"},

@@ -1,24 +1,19 @@
-// Package work stands in for the work agent of Open Cluster Management on a managed cluster.
+// Package work is a stand-in for the Open Cluster Management work agent.
 //
-// The agent reads the ManifestWorks of one cluster namespace on the hub, applies their
-// manifests to the spoke, and reports back: whether each manifest was applied, whether its
-// object exists, and the values that the work's feedback rules ask for. What it applied for
-// a work it records in an AppliedManifestWork on the spoke, which owns the objects and is the
-// agent's memory when manifests or whole works go away.
+// The agent watches the ManifestWorks in one cluster namespace on the hub and applies their manifests to the spoke. It
+// reports whether each manifest was applied, whether its object exists, and the values selected by the feedback rules.
+// An AppliedManifestWork on the spoke, called a record here, owns the applied objects and lists them for pruning.
 //
-// OCM's agent cannot be imported as a Go module, so the fleet runs this one where no OCM is
-// installed. It is built to be indistinguishable through the API, hazards included: package
-// conformance runs one table of cases against it and against OCM's own binary. Where the two
-// may differ is speed.
+// OCM's agent cannot be imported as a Go module, so fleets without OCM run this one. It aims to behave identically
+// through the API, quirks included, apart from timing. Package conformance runs the same tests against both.
 //
-// Three loops share the work, each over its own queue:
+// Start with Agent.Run, which runs three loops with separate queues:
 //
-//	workLoop     ManifestWork         finalizer, apply, prune, delete
-//	statusLoop   ManifestWork         availability and feedback of what was applied
-//	recordLoop   AppliedManifestWork  deletion of recorded objects, eviction
+//	workLoop    ManifestWork         finalizer, apply, prune, delete
+//	statusLoop  ManifestWork         availability and feedback
+//	recordLoop  AppliedManifestWork  deletion of recorded objects, eviction
 //
-// Left out, because Wheelwright never asks for them: ignoreFields, executors, Complete and
-// the time to live that follows it, condition rules, and raw JSON feedback; and of the update
-// strategy Update what OCM does only to Services (an annotation with a hash of the spec) and to
-// StorageClasses and CSIDrivers (deleting what cannot be changed and making it anew).
+// Features that Wheelwright does not use are omitted: ignoreFields, executors, the Complete condition and its TTL,
+// condition rules and raw JSON feedback. So are the Update strategy's special cases for Services (a spec hash
+// annotation) and for StorageClasses and CSIDrivers (recreation when an immutable field changes).
 package work

@@ -7,18 +7,18 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 )
 
-// loops are the agent's loops; what is a matter for which is decided here.
+// loops routes informer events to the agent's reconcile loops.
 type loops struct {
 	works   *workLoop
 	records *recordLoop
 	status  *statusLoop
 }
 
-// subscribe feeds the loops' queues from the two caches.
+// subscribe registers the event handlers with both informers.
 func (l *loops) subscribe(works, records cache.SharedIndexInformer) error {
 	_, err := works.AddEventHandler(cache.ResourceEventHandlerFuncs{
 		AddFunc:    func(item any) { l.workAdded(item.(*manifestWork)) },
-		UpdateFunc: func(before, now any) { l.workUpdated(before.(*manifestWork), now.(*manifestWork)) },
+		UpdateFunc: func(old, updated any) { l.workUpdated(old.(*manifestWork), updated.(*manifestWork)) },
 		DeleteFunc: l.workDeleted,
 	})
 	if err != nil {
@@ -26,7 +26,7 @@ func (l *loops) subscribe(works, records cache.SharedIndexInformer) error {
 	}
 	_, err = records.AddEventHandler(cache.ResourceEventHandlerFuncs{
 		AddFunc:    func(item any) { l.recordChanged(item.(*workv1.AppliedManifestWork)) },
-		UpdateFunc: func(_, now any) { l.recordChanged(now.(*workv1.AppliedManifestWork)) },
+		UpdateFunc: func(_, updated any) { l.recordChanged(updated.(*workv1.AppliedManifestWork)) },
 		DeleteFunc: l.recordDeleted,
 	})
 	return err
@@ -38,19 +38,19 @@ func (l *loops) workAdded(work *manifestWork) {
 	l.records.Queue.Add(l.records.records.nameFor(work.Name))
 }
 
-func (l *loops) workUpdated(before, now *manifestWork) {
-	respecified := !equality.Semantic.DeepEqual(before.Spec, now.Spec)
-	if !respecified || len(now.Spec.Workload.Manifests) == 0 {
-		l.status.Queue.Add(now.Name)
+func (l *loops) workUpdated(old, updated *manifestWork) {
+	specChanged := !equality.Semantic.DeepEqual(old.Spec, updated.Spec)
+	if !specChanged || len(updated.Spec.Workload.Manifests) == 0 {
+		l.status.Queue.Add(updated.Name)
 	}
-	// A new spec is first applied. Applied then changes, which is the event that it is reported
-	// on for; both at once would only stand in each other's way.
+	// A new spec is only queued for apply. The resulting change to Applied triggers the status loop; running both
+	// concurrently would cause conflicts.
 	switch {
-	case now.DeletionTimestamp != nil || !now.managed():
-		l.works.Queue.Add(now.Name)
-	case respecified || !equality.Semantic.DeepEqual(before.Labels, now.Labels):
-		l.works.Queue.Forget(now.Name) // it does not serve out the back-off of the old one
-		l.works.Queue.Add(now.Name)
+	case updated.DeletionTimestamp != nil || !updated.managed():
+		l.works.Queue.Add(updated.Name)
+	case specChanged || !equality.Semantic.DeepEqual(old.Labels, updated.Labels):
+		l.works.Queue.Forget(updated.Name) // reset the backoff of the previous spec
+		l.works.Queue.Add(updated.Name)
 	}
 }
 
@@ -67,7 +67,7 @@ func (l *loops) recordChanged(record *workv1.AppliedManifestWork) {
 	l.records.Queue.Add(record.Name)
 }
 
-// recordDeleted tells the work that may be waiting for its record's end.
+// recordDeleted requeues a terminating work that is waiting for its record to be deleted.
 func (l *loops) recordDeleted(item any) {
 	if tombstone, ok := item.(cache.DeletedFinalStateUnknown); ok {
 		item = tombstone.Obj
@@ -83,8 +83,8 @@ func (l *loops) recordDeleted(item any) {
 	}
 }
 
-// withoutManagedFields is a cache transform: nothing here reads them, and they are often the
-// larger half of an object.
+// withoutManagedFields is a cache transform that drops managed fields, which are unused and often most of an object's
+// size.
 func withoutManagedFields(item any) (any, error) {
 	if object, err := meta.Accessor(item); err == nil {
 		object.SetManagedFields(nil)

@@ -12,10 +12,10 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 )
 
-// feedbackSynced is the condition of a manifest that says whether its rules could be evaluated.
+// feedbackSynced is the manifest condition that reports whether the feedback rules could be evaluated.
 const feedbackSynced = "StatusFeedbackSynced"
 
-// wellKnownPaths are the values that the rule WellKnownStatus asks for, by kind.
+// wellKnownPaths lists the paths of the WellKnownStatus rule by kind.
 var wellKnownPaths = map[schema.GroupVersionKind][]workv1.JsonPath{
 	{Group: "apps", Version: "v1", Kind: "Deployment"}: {
 		{Name: "ReadyReplicas", Path: ".status.readyReplicas"},
@@ -37,8 +37,8 @@ var wellKnownPaths = map[schema.GroupVersionKind][]workv1.JsonPath{
 	},
 }
 
-// evaluate reads from an object what the rules ask for. A rule that fails costs its own value
-// only; the condition tells of all that failed.
+// evaluate runs the feedback rules against object. A failing rule does not affect other values; the condition
+// aggregates all errors.
 func evaluate(object *unstructured.Unstructured, rules []workv1.FeedbackRule) ([]workv1.FeedbackValue, metav1.Condition) {
 	synced := metav1.Condition{Type: feedbackSynced, Status: metav1.ConditionTrue, Reason: "StatusFeedbackSynced"}
 	if len(rules) == 0 {
@@ -48,8 +48,8 @@ func evaluate(object *unstructured.Unstructured, rules []workv1.FeedbackRule) ([
 	var values []workv1.FeedbackValue
 	var errs []error
 	for _, rule := range rules {
-		ofRule, err := evaluateRule(object, rule)
-		values = append(values, ofRule...)
+		ruleValues, err := evaluateRule(object, rule)
+		values = append(values, ruleValues...)
 		if err != nil {
 			errs = append(errs, err)
 		}
@@ -84,8 +84,7 @@ func evaluateRule(object *unstructured.Unstructured, rule workv1.FeedbackRule) (
 	return values, utilerrors.NewAggregate(errs)
 }
 
-// evaluatePath reads one value; it is nil, without an error, where the object has none. Of
-// several values the first counts.
+// evaluatePath returns the first value that matches path, or nil if there is none.
 func evaluatePath(object *unstructured.Unstructured, path workv1.JsonPath) (*workv1.FeedbackValue, error) {
 	if path.Version != "" && path.Version != object.GroupVersionKind().Version {
 		return nil, fmt.Errorf("version set in the path %s is not matched for the related resource", path.Name)
@@ -112,7 +111,7 @@ func evaluatePath(object *unstructured.Unstructured, path workv1.JsonPath) (*wor
 	return &workv1.FeedbackValue{Name: path.Name, Value: value}, nil
 }
 
-// fieldValue types a value. Only whole numbers, strings and booleans travel.
+// fieldValue converts a value to a FieldValue. Only integers, strings and booleans are supported.
 func fieldValue(found any) (workv1.FieldValue, error) {
 	switch value := found.(type) {
 	case int64:

@@ -47,21 +47,21 @@ func newHubClient(config *rest.Config, httpClient *http.Client, namespace string
 	return &hubClient{rest: client, namespace: namespace}, nil
 }
 
-// informer lists and watches the works. They are indexed by the objects that they applied.
+// informer returns an informer for the works, indexed by their applied objects.
 func (h *hubClient) informer() (cache.SharedIndexInformer, error) {
 	source := cache.NewListWatchFromClient(h.rest, worksResource, h.namespace, fields.Everything())
 	informer := cache.NewSharedIndexInformer(source, &manifestWork{}, 0, cache.Indexers{byObject: objectKeysOfWork})
 	return informer, informer.SetTransform(withoutManagedFields)
 }
 
-// get reads a work past the cache.
+// get reads a work from the API server.
 func (h *hubClient) get(ctx context.Context, name string) (*manifestWork, error) {
 	work := &manifestWork{}
 	err := h.rest.Get().Namespace(h.namespace).Resource(worksResource).Name(name).Do(ctx).Into(work)
 	return work, err
 }
 
-// patch sends a JSON merge patch and returns the work that it made.
+// patch sends a JSON merge patch and returns the updated work.
 func (h *hubClient) patch(ctx context.Context, name string, patch []byte, subresources ...string) (*manifestWork, error) {
 	work := &manifestWork{}
 	err := h.rest.Patch(types.MergePatchType).Namespace(h.namespace).Resource(worksResource).
@@ -71,17 +71,16 @@ func (h *hubClient) patch(ctx context.Context, name string, patch []byte, subres
 	}
 	work.ManagedFields = nil // as in the cache
 	if len(work.Finalizers) > 0 {
-		h.written.Note(work) // a deleted work whose last finalizer went is not to be remembered
+		h.written.Note(work) // a work without finalizers may already be deleted
 	}
 	return work, nil
 }
 
-// statusAttempts is how often a status is written before its conflicts count as an error.
+// statusAttempts limits the attempts to write a status on conflict.
 const statusAttempts = 5
 
-// updateStatus writes the status that next makes of the work, if it differs. When somebody else
-// has written since the work was read, next is asked again with what they wrote, as long as the
-// work is still of the same generation: what the caller found out is about that one.
+// updateStatus writes the status returned by next if it changed. On conflict it rereads the work and retries, unless
+// the UID or generation changed, which makes the caller's results stale.
 func (h *hubClient) updateStatus(
 	ctx context.Context, work *manifestWork, next func(current *manifestWork) workv1.ManifestWorkStatus,
 ) error {
@@ -111,14 +110,14 @@ func (h *hubClient) updateStatus(
 	return conflict
 }
 
-// workLister reads works from the informer's store, or as the agent's own last write left them.
+// workLister reads works from the informer's store, preferring the agent's last write if that is newer.
 type workLister struct {
 	store     cache.Store
 	namespace string
 	written   *resourceversion.Latest[*manifestWork]
 }
 
-// get returns the newest work known, nil when there is none. The work must not be changed.
+// get returns the latest known version of a work, or nil. Callers must not modify it.
 func (l workLister) get(name string) *manifestWork {
 	item, found, err := l.store.GetByKey(l.namespace + "/" + name)
 	if err != nil || !found {

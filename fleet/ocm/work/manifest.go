@@ -9,25 +9,24 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 )
 
-// manifest is one manifest of a work, made ready to be applied.
+// manifest is a decoded manifest with its REST mapping.
 type manifest struct {
 	meta   workv1.ManifestResourceMeta
 	object *unstructured.Unstructured // nil when it cannot be parsed
-	err    error                      // why it cannot be applied
+	err    error                      // set if decoding or mapping failed
 }
 
-// resourceOf is where on the spoke an object lives.
 func resourceOf(object workv1.ManifestResourceMeta) schema.GroupVersionResource {
 	return schema.GroupVersionResource{Group: object.Group, Version: object.Version, Resource: object.Resource}
 }
 
-// complete tells whether the object can be asked for.
-func complete(object workv1.ManifestResourceMeta) bool {
+// hasCompleteMeta reports whether object has the fields required for a GET.
+func hasCompleteMeta(object workv1.ManifestResourceMeta) bool {
 	return object.Resource != "" && object.Version != "" && object.Name != ""
 }
 
-// parseManifests decodes and maps all manifests of a work, before any is applied: a manifest
-// whose kind an earlier one would define fails now and succeeds when the work is tried again.
+// parseManifests decodes and maps all manifests before any is applied. A custom resource whose CRD is in the same work
+// therefore fails on the first attempt and succeeds on retry.
 func parseManifests(raw []workv1.Manifest, mapper meta.RESTMapper) []manifest {
 	manifests := make([]manifest, len(raw))
 	for i := range raw {
@@ -60,7 +59,7 @@ func parseManifest(raw []byte, mapper meta.RESTMapper) manifest {
 		object.SetNamespace("")
 	}
 	parsed.meta.Resource = mapping.Resource.Resource
-	// A UID would be a precondition that only the object it was copied from can meet.
+	// A UID would act as a precondition that only the source object can satisfy.
 	object.SetUID("")
 	return parsed
 }

@@ -9,7 +9,7 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 )
 
-// scrapeType says how the agent learns that an object's feedback changed.
+// scrapeType selects whether feedback is polled or watched.
 type scrapeType string
 
 const (
@@ -17,9 +17,8 @@ const (
 	scrapeWatch scrapeType = "Watch"
 )
 
-// manifestWork is a ManifestWork as the agent reads it: the published type, and the feedback
-// scrape type, which hubs have had for longer than the Go module that this project builds with.
-// The agent only ever patches works, so a field that is in neither is never lost.
+// manifestWork extends the upstream ManifestWork type with feedbackScrapeType, which the pinned OCM API module lacks.
+// The agent only patches works, so unknown fields are preserved.
 type manifestWork struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata"`
@@ -28,22 +27,21 @@ type manifestWork struct {
 	Status workv1.ManifestWorkStatus `json:"status"`
 }
 
-// workSpec is the published spec with its manifest configs replaced by richer ones: of two
-// fields with one JSON name, the decoder fills the outer.
+// workSpec overrides ManifestConfigs in the upstream spec. If two fields share a JSON name, the decoder fills the outer
+// one.
 type workSpec struct {
 	workv1.ManifestWorkSpec `json:",inline"`
 
 	ManifestConfigs []manifestConfig `json:"manifestConfigs,omitempty"`
 }
 
-// manifestConfig is what a work asks for some of its manifests.
+// manifestConfig extends ManifestConfigOption with the scrape type.
 type manifestConfig struct {
 	workv1.ManifestConfigOption `json:",inline"`
 
 	FeedbackScrapeType scrapeType `json:"feedbackScrapeType,omitempty"`
 }
 
-// manifestWorkList is a page of works.
 type manifestWorkList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata"`
@@ -51,18 +49,18 @@ type manifestWorkList struct {
 	Items []manifestWork `json:"items"`
 }
 
-// managed tells whether the agent has put its finalizer on the work. Nothing is applied for a
-// work that it has not: its objects could not be cleaned up.
+// managed reports whether the work has the agent's finalizer. Nothing is applied without it, because the objects could
+// not be cleaned up.
 func (w *manifestWork) managed() bool {
 	return slices.Contains(w.Finalizers, workv1.ManifestWorkFinalizer)
 }
 
-// applied tells whether an apply has been reported, whatever its outcome.
+// applied reports whether the work has an Applied condition of any status.
 func (w *manifestWork) applied() bool {
 	return meta.FindStatusCondition(w.Status.Conditions, workv1.WorkApplied) != nil
 }
 
-// DeepCopyObject makes manifestWork a runtime.Object.
+// DeepCopyObject implements runtime.Object.
 func (w *manifestWork) DeepCopyObject() runtime.Object {
 	out := &manifestWork{TypeMeta: w.TypeMeta}
 	w.ObjectMeta.DeepCopyInto(&out.ObjectMeta)
@@ -77,7 +75,7 @@ func (w *manifestWork) DeepCopyObject() runtime.Object {
 	return out
 }
 
-// DeepCopyObject makes manifestWorkList a runtime.Object.
+// DeepCopyObject implements runtime.Object.
 func (l *manifestWorkList) DeepCopyObject() runtime.Object {
 	out := &manifestWorkList{TypeMeta: l.TypeMeta}
 	l.ListMeta.DeepCopyInto(&out.ListMeta)

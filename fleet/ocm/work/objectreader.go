@@ -18,13 +18,13 @@ import (
 // byObject is the index of works by the objects in their status.
 const byObject = "object"
 
-// objectReader reads the objects that works report about: from a watch where a work asks for
-// one, else by a call. A watch covers one kind in one namespace, for all works that have objects
-// there, asked for or not.
+// objectReader reads applied objects from an informer if one is running, and otherwise from the API server. Each
+// informer covers one kind in one namespace and serves all works with objects there, including works that did not
+// request a watch.
 type objectReader struct {
 	spokeClient spokeClient
 	works       cache.Indexer
-	changed     func(work string) // called when a watched object is created or updated
+	onChange    func(work string) // called when a watched object is created or updated
 	limit       int
 
 	mutex   sync.Mutex
@@ -37,22 +37,22 @@ type watchKey struct {
 	namespace string
 }
 
-// watch is a running informer and who wants it. It stops with the last of them.
+// watch is a running informer. It stops when its last subscription is removed.
 type watch struct {
-	informer cache.SharedIndexInformer
-	stop     chan struct{}
-	wanted   map[wish]bool
+	informer      cache.SharedIndexInformer
+	stop          chan struct{}
+	subscriptions map[subscription]bool
 }
 
-// wish is one work's interest in one object.
-type wish struct{ work, object string }
+// subscription identifies an object watched on behalf of a work.
+type subscription struct{ work, object string }
 
-// read returns the object as the spoke has it, or as the watch saw it last.
+// read returns the cached object if it is watched, and the live object otherwise.
 func (r *objectReader) read(ctx context.Context, object workv1.ManifestResourceMeta) (*unstructured.Unstructured, error) {
-	if !complete(object) {
+	if !hasCompleteMeta(object) {
 		return nil, fmt.Errorf("incomplete resource meta")
 	}
-	// A watch that is not there yet, or not permitted, leaves the call.
+	// Fall back to a GET if the watch has not synced or is forbidden.
 	informer := r.informerOf(object)
 	if informer == nil || !informer.HasSynced() {
 		return r.spokeClient.get(ctx, object)
@@ -76,8 +76,8 @@ func (r *objectReader) informerOf(object workv1.ManifestResourceMeta) cache.Shar
 	return nil
 }
 
-// watch makes changes of the object known to the work. Beyond the limit it does nothing: the
-// object is then polled like any other.
+// watch subscribes the work to changes of object. If that would exceed the watch limit, it does nothing and the object
+// is polled.
 func (r *objectReader) watch(work string, object workv1.ManifestResourceMeta) error {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -92,7 +92,7 @@ func (r *objectReader) watch(work string, object workv1.ManifestResourceMeta) er
 		}
 		r.watches[key] = started
 	}
-	r.watches[key].wanted[wish{work, object.Name}] = true
+	r.watches[key].subscriptions[subscription{work, object.Name}] = true
 	return nil
 }
 
@@ -102,7 +102,7 @@ func (r *objectReader) start(key watchKey) (*watch, error) {
 	if err := informer.SetTransform(withoutManagedFields); err != nil {
 		return nil, err
 	}
-	// A deletion is no event: it shows at the next poll.
+	// Deletions are only detected by the next poll.
 	_, err := informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
 		AddFunc:    func(object any) { r.notify(key, object) },
 		UpdateFunc: func(_, object any) { r.notify(key, object) },
@@ -110,12 +110,12 @@ func (r *objectReader) start(key watchKey) (*watch, error) {
 	if err != nil {
 		return nil, err
 	}
-	started := &watch{informer: informer, stop: make(chan struct{}), wanted: map[wish]bool{}}
+	started := &watch{informer: informer, stop: make(chan struct{}), subscriptions: map[subscription]bool{}}
 	r.running.Go(func() { informer.Run(started.stop) })
 	return started, nil
 }
 
-// notify tells all works that have the object.
+// notify requeues every work that contains the object.
 func (r *objectReader) notify(key watchKey, item any) {
 	object, err := meta.Accessor(item)
 	if err != nil {
@@ -126,27 +126,27 @@ func (r *objectReader) notify(key watchKey, item any) {
 		return
 	}
 	for _, work := range works {
-		r.changed(work.(*manifestWork).Name)
+		r.onChange(work.(*manifestWork).Name)
 	}
 }
 
-// unwatch ends the work's interest in the object, and the watch when nobody has any.
+// unwatch removes a subscription and stops the informer if it was the last.
 func (r *objectReader) unwatch(work string, object workv1.ManifestResourceMeta) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	key := keyOf(object)
 	watch := r.watches[key]
-	if watch == nil || !watch.wanted[wish{work, object.Name}] {
+	if watch == nil || !watch.subscriptions[subscription{work, object.Name}] {
 		return
 	}
-	delete(watch.wanted, wish{work, object.Name})
-	if len(watch.wanted) == 0 {
+	delete(watch.subscriptions, subscription{work, object.Name})
+	if len(watch.subscriptions) == 0 {
 		close(watch.stop)
 		delete(r.watches, key)
 	}
 }
 
-// close ends all watches and waits for them.
+// close stops all informers and waits for them to exit.
 func (r *objectReader) close() {
 	r.mutex.Lock()
 	for key, watch := range r.watches {

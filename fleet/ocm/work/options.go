@@ -10,45 +10,43 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// FeedbackMode says what the agent makes of feedbackScrapeType.
+// FeedbackMode controls how the agent handles feedbackScrapeType.
 type FeedbackMode int
 
 const (
-	// HonourWatch watches the objects whose config says Watch, as agents from OCM 1.3 on do.
+	// HonourWatch watches objects with scrape type Watch, like OCM 1.3 and later.
 	HonourWatch FeedbackMode = iota
 	// PollOnly ignores the field, as older agents do: feedback is read at each status interval.
 	PollOnly
 )
 
-// NeverEvict is an eviction grace period from which on nothing is ever evicted.
+// NeverEvict is the grace period at or above which eviction is disabled.
 const NeverEvict = 100 * 365 * 24 * time.Hour
 
 // Options configure an agent. The two configs and the cluster name are required.
 type Options struct {
-	// HubConfig reaches the hub with the right to read and patch the works of the cluster. The hash of its host is part of each
-	// AppliedManifestWork's name, so another spelling of the same address is another hub.
+	// HubConfig needs permission to read and patch the cluster's works. The hash of its host is part of each
+	// AppliedManifestWork's name, so a different spelling of the address counts as a different hub.
 	HubConfig *rest.Config
-	// SpokeConfig reaches the cluster that the manifests are applied to.
+	// SpokeConfig is the config of the cluster that manifests are applied to.
 	SpokeConfig *rest.Config
 	// ClusterName is the namespace of the cluster's works on the hub.
 	ClusterName string
-	// AgentID ties the AppliedManifestWorks on the spoke to this agent over changes of the
-	// hub. Default: the hash of the hub.
+	// AgentID identifies this agent's AppliedManifestWorks across hub changes. Defaults to the hub hash.
 	AgentID string
 
-	// StatusSyncInterval is the least time between two readings of an object whose feedback
-	// is polled; each wait is this times 1 to 1.9. Default 10 seconds.
+	// StatusSyncInterval is the feedback polling interval, with up to 90% jitter added. Defaults to 10 seconds.
 	StatusSyncInterval time.Duration
-	// ResyncInterval is the least time after which a work is applied again although nothing
-	// changed; each wait is this times 1 to 1.5. Default 4 minutes.
+	// ResyncInterval is the interval at which unchanged works are reapplied, with up to 50% jitter added. Defaults to 4
+	// minutes.
 	ResyncInterval time.Duration
-	// EvictionGracePeriod is how long an AppliedManifestWork outlives its work on the hub.
-	// From NeverEvict on it does so for ever. Default 60 minutes.
+	// EvictionGracePeriod is how long an AppliedManifestWork outlives its work on the hub. NeverEvict disables
+	// eviction. Defaults to 60 minutes.
 	EvictionGracePeriod time.Duration
 	// MaxFeedbackWatch caps the watches that Watch feedback may open, one for each kind and
 	// namespace; objects beyond it are polled. Default 50; a negative number allows none.
 	MaxFeedbackWatch int
-	// Feedback is HonourWatch unless set.
+	// Feedback defaults to HonourWatch.
 	Feedback FeedbackMode
 
 	// QPS and Burst limit each client of the agent. Default 50 and 100, which is about 15 new
@@ -57,12 +55,12 @@ type Options struct {
 	Burst int
 }
 
-// HubHash is how AppliedManifestWorks name a hub: the hex SHA-256 of its URL, to the letter.
+// HubHash returns the hub identifier used in AppliedManifestWorks: the hex SHA-256 of the exact URL.
 func HubHash(hubURL string) string {
 	return fmt.Sprintf("%x", sha256.Sum256([]byte(hubURL)))
 }
 
-// withDefaults fills in what is not set, or says what is missing.
+// withDefaults validates the required options and defaults the rest.
 func (o Options) withDefaults() (Options, error) {
 	switch {
 	case o.HubConfig == nil:
@@ -84,8 +82,8 @@ func (o Options) withDefaults() (Options, error) {
 	return o, nil
 }
 
-// clientConfig gives the config this agent's limits and name. The name becomes the field
-// manager of everything that is written without one.
+// clientConfig returns a copy of config with the agent's rate limits and user agent. The user agent is also the default
+// field manager.
 func (o Options) clientConfig(config *rest.Config) *rest.Config {
 	config = rest.CopyConfig(config)
 	config.QPS, config.Burst, config.RateLimiter = o.QPS, o.Burst, nil

@@ -11,15 +11,15 @@ import (
 
 const appliedManifestWorkKind = "AppliedManifestWork"
 
-// ownership is whether an object is to be owned by the AppliedManifestWork of a work, and
-// thereby to go with it, or to be released by it.
+// ownership is the desired state of an owner reference to an AppliedManifestWork: present, or absent if released is
+// set.
 type ownership struct {
 	reference metav1.OwnerReference
 	released  bool
 }
 
-// referenceTo is the owner reference that the agent puts on what it applies. It is no
-// controller reference: several works may own one object.
+// referenceTo returns the owner reference for applied objects. It is not a controller reference, because several works
+// may own an object.
 func referenceTo(applied *workv1.AppliedManifestWork) metav1.OwnerReference {
 	return metav1.OwnerReference{
 		APIVersion: workv1.GroupVersion.String(),
@@ -29,7 +29,7 @@ func referenceTo(applied *workv1.AppliedManifestWork) metav1.OwnerReference {
 	}
 }
 
-// orphaned tells whether the delete option lets the object outlive its work.
+// orphaned reports whether the delete option orphans object.
 func orphaned(object workv1.ManifestResourceMeta, option *workv1.DeleteOption) bool {
 	if option == nil {
 		return false
@@ -49,22 +49,22 @@ func orphaned(object workv1.ManifestResourceMeta, option *workv1.DeleteOption) b
 		})
 }
 
-// mergeOwner returns the references with the ownership brought about, and whether that changed
-// them. A reference of the same name under another UID is to a former record of the same work.
+// mergeOwner adds or removes the reference and reports whether the list changed. A reference with the same name and a
+// different UID points to an earlier record of the same work.
 func mergeOwner(references []metav1.OwnerReference, want ownership) ([]metav1.OwnerReference, bool) {
-	at := slices.IndexFunc(references, func(r metav1.OwnerReference) bool { return sameOwner(r, want.reference) })
+	i := slices.IndexFunc(references, func(r metav1.OwnerReference) bool { return sameOwner(r, want.reference) })
 	switch {
-	case at < 0 && want.released:
+	case i < 0 && want.released:
 		return references, false
-	case at < 0:
+	case i < 0:
 		return append(slices.Clone(references), want.reference), true
 	case want.released:
-		return slices.Delete(slices.Clone(references), at, at+1), true
-	case sameReference(references[at], want.reference):
+		return slices.Delete(slices.Clone(references), i, i+1), true
+	case sameReference(references[i], want.reference):
 		return references, false
 	}
 	merged := slices.Clone(references)
-	merged[at] = want.reference
+	merged[i] = want.reference
 	return merged, true
 }
 
@@ -79,15 +79,15 @@ func sameReference(a, b metav1.OwnerReference) bool {
 		a.Controller == nil && a.BlockOwnerDeletion == nil
 }
 
-// ownedBy tells whether the object is owned by that very record.
+// ownedBy reports whether object has an owner with the UID of owner.
 func ownedBy(object *unstructured.Unstructured, owner metav1.OwnerReference) bool {
 	return slices.ContainsFunc(object.GetOwnerReferences(), func(r metav1.OwnerReference) bool {
 		return r.UID == owner.UID
 	})
 }
 
-// ownedByAnother tells whether another work's record owns the object too. Owners of other kinds
-// do not count: they do not keep the object from being deleted with its work.
+// ownedByAnother reports whether another AppliedManifestWork owns object. Owners of other kinds do not prevent
+// deletion.
 func ownedByAnother(object *unstructured.Unstructured, owner metav1.OwnerReference) bool {
 	return slices.ContainsFunc(object.GetOwnerReferences(), func(r metav1.OwnerReference) bool {
 		return r.APIVersion == owner.APIVersion && r.Kind == owner.Kind && r.UID != owner.UID

@@ -10,7 +10,7 @@ const (
 	rankUnparsed = 1001
 )
 
-// ranks orders the application of one work's manifests: what others stand on comes first.
+// ranks defines the apply order within a work, dependencies first.
 var ranks = map[string]int{
 	"PriorityClass":            0,
 	"Namespace":                0,
@@ -53,7 +53,7 @@ var ranks = map[string]int{
 	"ValidatingAdmissionPolicyBinding": 6,
 }
 
-// rank is a manifest's place in the order, by its kind alone, whatever the group.
+// rank returns the rank of a manifest's kind, ignoring its group.
 func rank(m manifest) int {
 	if m.object == nil {
 		return rankUnparsed
@@ -64,7 +64,7 @@ func rank(m manifest) int {
 	return rankUnlisted
 }
 
-// inApplyOrder returns the manifests by rank; those of one rank stay in the work's order.
+// inApplyOrder returns the manifests stably sorted by rank.
 func inApplyOrder(manifests []manifest) []manifest {
 	ordered := slices.Clone(manifests)
 	slices.SortStableFunc(ordered, func(a, b manifest) int { return cmp.Compare(rank(a), rank(b)) })

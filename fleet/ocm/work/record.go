@@ -14,13 +14,12 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 )
 
-// recordable returns what the AppliedManifestWork is to record after an apply: every manifest
-// whose object exists, applied or not. One manifest of which that cannot be found out fails the
-// whole: then nothing is recorded, and nothing is pruned.
-func (c spokeClient) recordable(ctx context.Context, outcomes []outcome) ([]workv1.AppliedManifestResourceMeta, error) {
+// appliedResources returns an entry for every manifest whose object exists, even if its apply failed. If any lookup
+// fails it returns an error, and nothing is recorded or pruned.
+func (c spokeClient) appliedResources(ctx context.Context, results []applyResult) ([]workv1.AppliedManifestResourceMeta, error) {
 	var resources []workv1.AppliedManifestResourceMeta
 	var errs []error
-	for _, result := range outcomes {
+	for _, result := range results {
 		uid, err := c.uidOf(ctx, result)
 		if apierrors.IsNotFound(err) {
 			continue
@@ -38,11 +37,11 @@ func (c spokeClient) recordable(ctx context.Context, outcomes []outcome) ([]work
 	return resources, errors.Join(errs...)
 }
 
-func (c spokeClient) uidOf(ctx context.Context, result outcome) (types.UID, error) {
+func (c spokeClient) uidOf(ctx context.Context, result applyResult) (types.UID, error) {
 	if result.err == nil && result.live != nil {
 		return result.live.GetUID(), nil
 	}
-	if !complete(result.meta) {
+	if !hasCompleteMeta(result.meta) {
 		return "", errors.New("it cannot be looked up: its kind or name is not known")
 	}
 	live, err := c.get(ctx, result.meta)
@@ -52,9 +51,8 @@ func (c spokeClient) uidOf(ctx context.Context, result outcome) (types.UID, erro
 	return live.GetUID(), nil
 }
 
-// noLongerIn returns the recorded objects that are not among the current ones. An object may
-// have got another API version or UID and still be the same entry.
-func noLongerIn(current, recorded []workv1.AppliedManifestResourceMeta) []workv1.AppliedManifestResourceMeta {
+// staleResources returns the recorded resources that are not in current, ignoring API version and UID.
+func staleResources(current, recorded []workv1.AppliedManifestResourceMeta) []workv1.AppliedManifestResourceMeta {
 	kept := map[workv1.ResourceIdentifier]bool{}
 	for _, resource := range current {
 		kept[resource.ResourceIdentifier] = true
@@ -75,39 +73,37 @@ func sortRecorded(resources []workv1.AppliedManifestResourceMeta) {
 	})
 }
 
-// departure is what becomes of a recorded object that its work no longer wants.
-type departure int
+// pruneAction is the action to take on a recorded object that was removed from its work.
+type pruneAction int
 
 const (
-	leave   departure = iota // it is not ours, or not the one recorded
-	release                  // another work owns it too
-	await                    // it is going already
-	remove                   // it is ours alone
+	pruneSkip    pruneAction = iota // not owned by this record, or recreated
+	pruneRelease                    // shared with another work
+	pruneWait                       // already terminating
+	pruneDelete                     // owned by no other work
 )
 
-// depart decides the departure of a live object.
-func depart(live *unstructured.Unstructured, recordedUID string, owner metav1.OwnerReference) departure {
+func pruneActionFor(live *unstructured.Unstructured, recordedUID string, owner metav1.OwnerReference) pruneAction {
 	switch {
 	case !ownedBy(live, owner):
-		return leave
+		return pruneSkip
 	case ownedByAnother(live, owner):
-		return release
+		return pruneRelease
 	case string(live.GetUID()) != recordedUID:
-		return leave
+		return pruneSkip
 	case live.GetDeletionTimestamp() != nil:
-		return await
+		return pruneWait
 	}
-	return remove
+	return pruneDelete
 }
 
-// removeRecorded lets go of recorded objects and returns those that are still there because
-// something holds them. All are asked to go before any is waited for.
+// removeRecorded deletes or releases the resources without waiting, and returns those still terminating.
 func (c spokeClient) removeRecorded(
 	ctx context.Context, resources []workv1.AppliedManifestResourceMeta, owner metav1.OwnerReference,
 ) (pending []workv1.AppliedManifestResourceMeta, err error) {
 	var errs []error
 	for _, resource := range resources {
-		gone, err := c.removeOne(ctx, resource, owner)
+		gone, err := c.removeResource(ctx, resource, owner)
 		if err != nil {
 			errs = append(errs, err)
 			continue
@@ -119,7 +115,7 @@ func (c spokeClient) removeRecorded(
 	return pending, errors.Join(errs...)
 }
 
-func (c spokeClient) removeOne(
+func (c spokeClient) removeResource(
 	ctx context.Context, resource workv1.AppliedManifestResourceMeta, owner metav1.OwnerReference,
 ) (gone bool, err error) {
 	object := objectOf(resource)
@@ -130,25 +126,24 @@ func (c spokeClient) removeOne(
 	if err != nil {
 		return false, fmt.Errorf("failed to get resource %s with key %s/%s: %w", resource.Resource, resource.Namespace, resource.Name, err)
 	}
-	switch depart(live, resource.UID, owner) {
-	case leave:
+	switch pruneActionFor(live, resource.UID, owner) {
+	case pruneSkip:
 		return true, nil
-	case release:
+	case pruneRelease:
 		if _, err := c.setOwner(ctx, object, live, ownership{reference: owner, released: true}); err != nil {
 			return false, fmt.Errorf("failed to remove owner from resource %s with key %s/%s: %w", resource.Resource, resource.Namespace, resource.Name, err)
 		}
 		return true, nil
-	case await:
+	case pruneWait:
 		return false, nil
 	}
-	return c.deleteExactly(ctx, object, live.GetUID())
+	return c.deleteByUID(ctx, object, live.GetUID())
 }
 
-// deleteExactly deletes the object of that UID and looks whether it has gone at once, as one
-// without finalizers has.
-func (c spokeClient) deleteExactly(ctx context.Context, object workv1.ManifestResourceMeta, uid types.UID) (gone bool, err error) {
+// deleteByUID deletes an object with a UID precondition and reports whether it is already gone.
+func (c spokeClient) deleteByUID(ctx context.Context, object workv1.ManifestResourceMeta, uid types.UID) (gone bool, err error) {
 	propagation := metav1.DeletePropagationBackground
-	err = c.of(object).Delete(ctx, object.Name, metav1.DeleteOptions{
+	err = c.resourceFor(object).Delete(ctx, object.Name, metav1.DeleteOptions{
 		Preconditions:     &metav1.Preconditions{UID: &uid},
 		PropagationPolicy: &propagation,
 	})

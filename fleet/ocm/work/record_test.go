@@ -7,7 +7,7 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 )
 
-func TestNoLongerIn(t *testing.T) {
+func TestStaleResources(t *testing.T) {
 	resource := func(version, name, uid string) workv1.AppliedManifestResourceMeta {
 		return workv1.AppliedManifestResourceMeta{
 			ResourceIdentifier: workv1.ResourceIdentifier{Group: "apps", Resource: "deployments", Namespace: "n", Name: name},
@@ -17,8 +17,8 @@ func TestNoLongerIn(t *testing.T) {
 	recorded := []workv1.AppliedManifestResourceMeta{resource("v1beta1", "a", "1"), resource("v1", "b", "2"), resource("v1", "c", "3")}
 	current := []workv1.AppliedManifestResourceMeta{resource("v1", "a", "1"), resource("v1", "b", "9")}
 	want := []workv1.AppliedManifestResourceMeta{resource("v1", "c", "3")}
-	if diff := cmp.Diff(want, noLongerIn(current, recorded)); diff != "" {
-		t.Errorf("neither another version nor another UID makes another object (-want +got):\n%s", diff)
+	if diff := cmp.Diff(want, staleResources(current, recorded)); diff != "" {
+		t.Errorf("stale resources, ignoring version and UID (-want +got):\n%s", diff)
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/internal/mergepatch"
 )
 
-// recordClient keeps the AppliedManifestWorks, the agent's records on the spoke.
+// recordClient manages the AppliedManifestWorks (records) on the spoke.
 type recordClient struct {
 	client  workclient.AppliedManifestWorkInterface
 	lister  worklister.AppliedManifestWorkLister
@@ -26,20 +26,20 @@ type recordClient struct {
 	agentID string
 }
 
-// nameFor is the name of the record of a work of this agent's hub.
+// nameFor returns the record name for a work on this agent's hub.
 func (c *recordClient) nameFor(work string) string { return c.hubHash + "-" + work }
 
-// workOf is the work that a record of that name is for; empty when it is another hub's.
+// workOf returns the work name for a record, or "" if the record belongs to another hub.
 func (c *recordClient) workOf(record string) string {
-	work, ours := strings.CutPrefix(record, c.hubHash+"-")
-	if !ours {
+	work, ok := strings.CutPrefix(record, c.hubHash+"-")
+	if !ok {
 		return ""
 	}
 	return work
 }
 
-// find returns the record of a work. The cache may not know yet what was just created, so that
-// only the API server's word counts for a record that is not there.
+// find returns the record of a work. A cache miss is confirmed with a live read, since the record may have just been
+// created.
 func (c *recordClient) find(ctx context.Context, work string) (*workv1.AppliedManifestWork, error) {
 	record, err := c.lister.Get(c.nameFor(work))
 	if apierrors.IsNotFound(err) {
@@ -48,8 +48,7 @@ func (c *recordClient) find(ctx context.Context, work string) (*workv1.AppliedMa
 	return record, err
 }
 
-// ensure returns the record of a work, made or put right if need be. A record takes over the
-// labels that its work has when it is made, and no later ones.
+// ensure creates or updates the record of a work. The work's labels are copied on creation only.
 func (c *recordClient) ensure(ctx context.Context, work *manifestWork) (*workv1.AppliedManifestWork, error) {
 	want := workv1.AppliedManifestWorkSpec{HubHash: c.hubHash, AgentID: c.agentID, ManifestWorkName: work.Name}
 	record, err := c.lister.Get(c.nameFor(work.Name))
@@ -84,14 +83,14 @@ func (c *recordClient) create(ctx context.Context, work *manifestWork, spec work
 	return record, err
 }
 
-// setApplied records the objects.
+// setApplied updates status.appliedResources.
 func (c *recordClient) setApplied(ctx context.Context, record *workv1.AppliedManifestWork, resources []workv1.AppliedManifestResourceMeta) error {
 	status := *record.Status.DeepCopy()
 	status.AppliedResources = resources
 	return c.setStatus(ctx, record, status)
 }
 
-// setEvictionStart records since when the record has been without a work; nil means that it has one.
+// setEvictionStart records when the work was found missing. A nil start cancels the eviction.
 func (c *recordClient) setEvictionStart(ctx context.Context, record *workv1.AppliedManifestWork, start *metav1.Time) error {
 	status := *record.Status.DeepCopy()
 	status.EvictionStartTime = start
@@ -110,17 +109,16 @@ func (c *recordClient) setStatus(ctx context.Context, record *workv1.AppliedMani
 	return err
 }
 
-// delete asks for the end of the record; it stays until its objects have gone.
+// delete deletes the record. Its finalizer keeps it until its objects are gone.
 func (c *recordClient) delete(ctx context.Context, record *workv1.AppliedManifestWork) error {
 	return client.IgnoreNotFound(c.client.Delete(ctx, record.Name, metav1.DeleteOptions{}))
 }
 
-// release lets the record go.
-func (c *recordClient) release(ctx context.Context, record *workv1.AppliedManifestWork) error {
-	left := slices.DeleteFunc(slices.Clone(record.Finalizers), func(finalizer string) bool {
+func (c *recordClient) removeFinalizer(ctx context.Context, record *workv1.AppliedManifestWork) error {
+	remaining := slices.DeleteFunc(slices.Clone(record.Finalizers), func(finalizer string) bool {
 		return finalizer == workv1.AppliedManifestWorkFinalizer
 	})
-	patch, err := mergepatch.Metadata(record, "finalizers", left)
+	patch, err := mergepatch.Metadata(record, "finalizers", remaining)
 	if err != nil {
 		return err
 	}

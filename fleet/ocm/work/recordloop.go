@@ -14,28 +14,27 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/internal/reconcile"
 )
 
-// recordLoop ends records: it deletes the objects of those that are deleted, and deletes those
-// that have been without a work for the grace period.
+// recordLoop finalizes deleted records and evicts records whose work has been missing for the grace period.
 type recordLoop struct {
 	*reconcile.Loop
-	spokeClient spokeClient
-	works       workLister
-	records     *recordClient
-	watches     *objectReader
-	unchanged   *applyCache
-	grace       time.Duration
-	removing    workqueue.TypedRateLimiter[string] // how long to wait for objects that take their time to go
+	spokeClient   spokeClient
+	works         workLister
+	records       *recordClient
+	watches       *objectReader
+	applyCache    *applyCache
+	grace         time.Duration
+	removeBackoff workqueue.TypedRateLimiter[string] // requeue delay while objects terminate
 }
 
-func newRemovingBackoff() workqueue.TypedRateLimiter[string] {
+func newRemoveBackoff() workqueue.TypedRateLimiter[string] {
 	return workqueue.NewTypedItemExponentialFailureRateLimiter[string](50*time.Millisecond, time.Minute)
 }
 
-// sync is the reconcile of one AppliedManifestWork. Those of other agents are left alone.
+// sync reconciles an AppliedManifestWork. It ignores records of other agents.
 func (l *recordLoop) sync(ctx context.Context, name string) (time.Duration, error) {
 	record, err := l.records.lister.Get(name)
 	if apierrors.IsNotFound(err) {
-		l.removing.Forget(name)
+		l.removeBackoff.Forget(name)
 		return 0, nil
 	}
 	if err != nil || record.Spec.AgentID != l.records.agentID {
@@ -44,13 +43,13 @@ func (l *recordLoop) sync(ctx context.Context, name string) (time.Duration, erro
 	if record.DeletionTimestamp != nil {
 		return l.finalize(ctx, record)
 	}
-	if l.grace >= NeverEvict || l.wanted(record) {
+	if l.grace >= NeverEvict || l.hasWork(record) {
 		return 0, l.records.setEvictionStart(ctx, record, nil)
 	}
 	start := record.Status.EvictionStartTime
 	if start == nil {
 		now := metav1.Now()
-		return 0, l.records.setEvictionStart(ctx, record, &now) // the change is an event
+		return 0, l.records.setEvictionStart(ctx, record, &now) // the update triggers a reconcile
 	}
 	if remaining := time.Until(start.Add(l.grace)); remaining > 0 {
 		return remaining, nil
@@ -58,27 +57,26 @@ func (l *recordLoop) sync(ctx context.Context, name string) (time.Duration, erro
 	return 0, l.records.delete(ctx, record)
 }
 
-// wanted tells whether the record is of this hub and its work is there. A record of another hub
-// is not, even when a work of its name is there: that one has a record of its own.
-func (l *recordLoop) wanted(record *workv1.AppliedManifestWork) bool {
+// hasWork reports whether the record belongs to this hub and its work exists. A record from another hub never matches,
+// because a work with the same name has its own record.
+func (l *recordLoop) hasWork(record *workv1.AppliedManifestWork) bool {
 	return l.records.workOf(record.Name) != "" && l.works.get(record.Spec.ManifestWorkName) != nil
 }
 
-// finalize removes the recorded objects and, once they have gone, lets the record go.
+// finalize deletes the recorded objects and removes the finalizer once they are gone.
 //
-// An object that cannot be read is struck off the record: from then on only its owner reference
-// stands for its removal. That is how OCM's agent does it.
+// As in OCM, an object that cannot be read is dropped from the record and left to the garbage collector.
 func (l *recordLoop) finalize(ctx context.Context, record *workv1.AppliedManifestWork) (time.Duration, error) {
 	if !slices.Contains(record.Finalizers, workv1.AppliedManifestWorkFinalizer) {
 		return 0, nil
 	}
 	for _, resource := range record.Status.AppliedResources {
 		l.watches.unwatch(record.Spec.ManifestWorkName, objectOf(resource))
-		l.unchanged.forget(resource.ResourceIdentifier)
+		l.applyCache.forget(resource.ResourceIdentifier)
 	}
 	pending, removeErr := l.spokeClient.removeRecorded(ctx, record.Status.AppliedResources, referenceTo(record))
 	if removeErr == nil && len(pending) == 0 {
-		return 0, l.records.release(ctx, record)
+		return 0, l.records.removeFinalizer(ctx, record)
 	}
 	if err := l.records.setApplied(ctx, record, pending); err != nil {
 		return 0, client.IgnoreNotFound(err)
@@ -86,5 +84,5 @@ func (l *recordLoop) finalize(ctx context.Context, record *workv1.AppliedManifes
 	if removeErr != nil {
 		return 0, removeErr
 	}
-	return l.removing.When(record.Name), nil
+	return l.removeBackoff.When(record.Name), nil
 }

@@ -13,20 +13,19 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/internal/mergepatch"
 )
 
-// spokeClient reaches the objects of the managed cluster by what a work records of them.
+// spokeClient accesses objects on the managed cluster by ManifestResourceMeta.
 type spokeClient struct{ dynamic.Interface }
 
-func (c spokeClient) of(object workv1.ManifestResourceMeta) dynamic.ResourceInterface {
+func (c spokeClient) resourceFor(object workv1.ManifestResourceMeta) dynamic.ResourceInterface {
 	return c.Resource(resourceOf(object)).Namespace(object.Namespace)
 }
 
 func (c spokeClient) get(ctx context.Context, object workv1.ManifestResourceMeta) (*unstructured.Unstructured, error) {
-	return c.of(object).Get(ctx, object.Name, metav1.GetOptions{})
+	return c.resourceFor(object).Get(ctx, object.Name, metav1.GetOptions{})
 }
 
-// setOwner brings about the ownership of a live object. It makes no call when the object as
-// given has it already. The references are replaced as a list, hence under a lock: a writer in
-// between makes it read the object and try again.
+// setOwner patches the owner references of live if they differ from want. The patch replaces the whole list, so it uses
+// optimistic locking and retries on conflict.
 func (c spokeClient) setOwner(
 	ctx context.Context, object workv1.ManifestResourceMeta, live *unstructured.Unstructured, want ownership,
 ) (*unstructured.Unstructured, error) {
@@ -46,7 +45,7 @@ func (c spokeClient) setOwner(
 		if err != nil {
 			return err
 		}
-		live, err = c.of(object).Patch(ctx, object.Name, types.MergePatchType, patch, metav1.PatchOptions{})
+		live, err = c.resourceFor(object).Patch(ctx, object.Name, types.MergePatchType, patch, metav1.PatchOptions{})
 		return err
 	})
 	return live, err

@@ -14,8 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/internal/reconcile"
 )
 
-// statusLoop reports on the objects of applied works: whether they exist and what their
-// feedback rules yield.
+// statusLoop reports the availability and feedback of applied objects.
 type statusLoop struct {
 	*reconcile.Loop
 	hubClient *hubClient
@@ -25,15 +24,15 @@ type statusLoop struct {
 	feedback  FeedbackMode
 }
 
-// observation is what was read of one object.
+// observation is the result of reading one object.
 type observation struct {
 	available metav1.Condition
 	values    []workv1.FeedbackValue
 	synced    *metav1.Condition // nil when the object could not be read
 }
 
-// sync is the reconcile of one work's report. It goes by the manifests in the status, which are
-// what was applied; those in the spec may be newer.
+// sync updates the status of a work. It uses the manifests in the status, because the spec may not have been applied
+// yet.
 func (l *statusLoop) sync(ctx context.Context, name string) (time.Duration, error) {
 	work := l.works.get(name)
 	if work == nil || !work.managed() || !work.applied() {
@@ -56,14 +55,14 @@ func (l *statusLoop) observe(ctx context.Context, work *manifestWork, object wor
 		return observed
 	}
 	config := selectConfig(object, work.Spec.ManifestConfigs)
-	l.follow(ctx, work.Name, object, config.FeedbackScrapeType)
+	l.syncWatch(ctx, work.Name, object, config.FeedbackScrapeType)
 	values, synced := evaluate(live, config.FeedbackRules)
 	observed.values, observed.synced = values, &synced
 	return observed
 }
 
-// follow watches the object, or no longer does, as its config says.
-func (l *statusLoop) follow(ctx context.Context, work string, object workv1.ManifestResourceMeta, scrape scrapeType) {
+// syncWatch starts or stops watching object according to its scrape type.
+func (l *statusLoop) syncWatch(ctx context.Context, work string, object workv1.ManifestResourceMeta, scrape scrapeType) {
 	if scrape != scrapeWatch || l.feedback == PollOnly {
 		l.objects.unwatch(work, object)
 		return
@@ -73,16 +72,16 @@ func (l *statusLoop) follow(ctx context.Context, work string, object workv1.Mani
 	}
 }
 
-// withObservations is the status with what was read. Where an object could not be read, its
-// former values stay beside an Available condition that is not True.
+// withObservations merges observations into status. An unreadable object keeps its previous feedback values, and its
+// Available condition is not True.
 func withObservations(
 	status workv1.ManifestWorkStatus, observations map[workv1.ManifestResourceMeta]observation, generation int64,
 ) workv1.ManifestWorkStatus {
 	next := *status.DeepCopy()
 	for i := range next.ResourceStatus.Manifests {
 		manifest := &next.ResourceStatus.Manifests[i]
-		observed, read := observations[manifest.ResourceMeta]
-		if !read {
+		observed, ok := observations[manifest.ResourceMeta]
+		if !ok {
 			continue
 		}
 		meta.SetStatusCondition(&manifest.Conditions, observed.available)
@@ -90,7 +89,7 @@ func withObservations(
 			continue
 		}
 		if !equality.Semantic.DeepEqual(manifest.StatusFeedbacks.Values, observed.values) {
-			// The transition time tells when the values changed, not only when the status did.
+			// Reset the transition time whenever the values change.
 			meta.RemoveStatusCondition(&manifest.Conditions, feedbackSynced)
 		}
 		meta.SetStatusCondition(&manifest.Conditions, *observed.synced)

@@ -13,8 +13,8 @@ import (
 	"k8s.io/client-go/util/retry"
 )
 
-// update replaces the live object by the manifest; of the live object's metadata it keeps what
-// the manifest does not speak of. It writes nothing when they agree.
+// update replaces the live object with the manifest, preserving metadata that the manifest does not set. It skips no-op
+// writes.
 func (a *applier) update(ctx context.Context, m manifest, want ownership) (*unstructured.Unstructured, error) {
 	var live *unstructured.Unstructured
 	err := retry.RetryOnConflict(retry.DefaultBackoff, func() (err error) {
@@ -28,29 +28,28 @@ func (a *applier) updateOnce(ctx context.Context, m manifest, want ownership) (*
 	live, err := a.spokeClient.get(ctx, m.meta)
 	if apierrors.IsNotFound(err) {
 		if live, err = a.create(ctx, m, want); err == nil {
-			a.unchanged.record(m, want, live)
+			a.cache.record(m, want, live)
 		}
 		return live, err
 	}
 	if err != nil {
 		return nil, err
 	}
-	if a.unchanged.since(m, want, live) {
+	if a.cache.upToDate(m, want, live) {
 		return live, nil
 	}
 	desired, changed := toUpdate(m.object, live, want)
 	if changed {
-		live, err = a.spokeClient.of(m.meta).Update(ctx, desired, metav1.UpdateOptions{})
+		live, err = a.spokeClient.resourceFor(m.meta).Update(ctx, desired, metav1.UpdateOptions{})
 		if err != nil {
 			return nil, err
 		}
 	}
-	a.unchanged.record(m, want, live)
+	a.cache.record(m, want, live)
 	return live, nil
 }
 
-// toCreate is the manifest as it is first sent: without the keys that ask for a removal, and
-// with the one owner.
+// toCreate returns the object to create, with removal keys stripped and the owner set.
 func toCreate(required *unstructured.Unstructured, want ownership) *unstructured.Unstructured {
 	object := required.DeepCopy()
 	object.SetLabels(withoutRemovals(object.GetLabels()))
@@ -60,14 +59,14 @@ func toCreate(required *unstructured.Unstructured, want ownership) *unstructured
 	return object
 }
 
-// toUpdate merges the manifest with the live object and tells whether there is anything to write.
+// toUpdate merges the manifest with the live object and reports whether an update is needed.
 func toUpdate(required, live *unstructured.Unstructured, want ownership) (*unstructured.Unstructured, bool) {
 	labels, labelsChanged := mergeKeys(live.GetLabels(), required.GetLabels())
 	annotations, annotationsChanged := mergeKeys(live.GetAnnotations(), required.GetAnnotations())
 	owners, ownersChanged := mergeOwner(live.GetOwnerReferences(), want)
 	metadataChanged := labelsChanged || annotationsChanged || ownersChanged
 
-	desired := normalise(required)
+	desired := normalize(required)
 	if onlyMetadata(required) {
 		desired = live.DeepCopy()
 	}
@@ -82,8 +81,8 @@ func toUpdate(required, live *unstructured.Unstructured, want ownership) (*unstr
 	return desired, metadataChanged || !sameContent(desired, live)
 }
 
-// onlyMetadata tells the kinds of which an update leaves everything but labels, annotations and
-// owners alone, because the cluster fills in the rest.
+// onlyMetadata reports whether updates of this kind are limited to labels, annotations and owners, because the cluster
+// populates the rest.
 func onlyMetadata(object *unstructured.Unstructured) bool {
 	switch object.GroupVersionKind().GroupKind().String() {
 	case "Namespace", "ServiceAccount", "Pod":
@@ -98,8 +97,7 @@ func isAggregatedRole(object *unstructured.Unstructured) bool {
 	return object.GroupVersionKind().GroupKind().String() == "ClusterRole.rbac.authorization.k8s.io" && object.Object["aggregationRule"] != nil
 }
 
-// sameContent compares what an update of the manifest can change: neither metadata, which is
-// merged on its own, nor status.
+// sameContent compares two objects, ignoring status and metadata, which is merged separately.
 func sameContent(a, b *unstructured.Unstructured) bool {
 	return equality.Semantic.DeepEqual(content(a), content(b))
 }
@@ -111,8 +109,8 @@ func content(object *unstructured.Unstructured) map[string]any {
 	return content
 }
 
-// normalise writes a Secret the way the API server returns it, so that equal ones compare equal.
-func normalise(required *unstructured.Unstructured) *unstructured.Unstructured {
+// normalize converts a Secret to the form returned by the API server, for comparison.
+func normalize(required *unstructured.Unstructured) *unstructured.Unstructured {
 	object := required.DeepCopy()
 	if object.GroupVersionKind().GroupKind().String() != "Secret" {
 		return object
@@ -135,8 +133,8 @@ func normalise(required *unstructured.Unstructured) *unstructured.Unstructured {
 	return object
 }
 
-// mergeKeys returns the labels or annotations of the live object with the required ones on top,
-// and whether that changed them. A required key that ends in "-" removes the key before it.
+// mergeKeys merges required labels or annotations into live and reports whether anything changed. A required key
+// "name-" removes "name".
 func mergeKeys(live, required map[string]string) (map[string]string, bool) {
 	merged := maps.Clone(live)
 	if merged == nil {

@@ -8,24 +8,24 @@ import (
 )
 
 func TestMergeKeys(t *testing.T) {
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		live, required, want map[string]string
 		changed              bool
 	}{
-		"nothing":             {nil, nil, map[string]string{}, false},
-		"add":                 {map[string]string{"a": "1"}, map[string]string{"b": "2"}, map[string]string{"a": "1", "b": "2"}, true},
-		"same":                {map[string]string{"a": "1", "b": "2"}, map[string]string{"a": "1"}, map[string]string{"a": "1", "b": "2"}, false},
-		"change":              {map[string]string{"a": "1"}, map[string]string{"a": "2"}, map[string]string{"a": "2"}, true},
-		"remove":              {map[string]string{"a": "1", "b": "2"}, map[string]string{"a-": ""}, map[string]string{"b": "2"}, true},
-		"remove what is gone": {map[string]string{"b": "2"}, map[string]string{"a-": ""}, map[string]string{"b": "2"}, false},
+		"nothing":           {nil, nil, map[string]string{}, false},
+		"add":               {map[string]string{"a": "1"}, map[string]string{"b": "2"}, map[string]string{"a": "1", "b": "2"}, true},
+		"same":              {map[string]string{"a": "1", "b": "2"}, map[string]string{"a": "1"}, map[string]string{"a": "1", "b": "2"}, false},
+		"change":            {map[string]string{"a": "1"}, map[string]string{"a": "2"}, map[string]string{"a": "2"}, true},
+		"remove":            {map[string]string{"a": "1", "b": "2"}, map[string]string{"a-": ""}, map[string]string{"b": "2"}, true},
+		"remove absent key": {map[string]string{"b": "2"}, map[string]string{"a-": ""}, map[string]string{"b": "2"}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, changed := mergeKeys(row.live, row.required)
-			if diff := cmp.Diff(row.want, got); diff != "" {
+			got, changed := mergeKeys(tc.live, tc.required)
+			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("keys (-want +got):\n%s", diff)
 			}
-			if changed != row.changed {
-				t.Errorf("changed %v, want %v", changed, row.changed)
+			if changed != tc.changed {
+				t.Errorf("changed %v, want %v", changed, tc.changed)
 			}
 		})
 	}
@@ -47,25 +47,25 @@ func TestToUpdate(t *testing.T) {
 		return u
 	}
 	spec := func(size string) map[string]any { return map[string]any{"spec": map[string]any{"size": size}} }
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		required, live *unstructured.Unstructured
 		changed        bool
 	}{
-		"equal":                     {object("Gadget", spec("s")), live("Gadget", spec("s")), false},
-		"spec differs":              {object("Gadget", spec("s")), live("Gadget", spec("l")), true},
-		"status does not count":     {object("Gadget", spec("s")), live("Gadget", map[string]any{"spec": map[string]any{"size": "s"}, "status": map[string]any{"a": "b"}}), false},
-		"an owner is missing":       {object("Gadget", spec("s")), object("Gadget", spec("s")), true},
-		"field more on the spoke":   {object("ConfigMap", nil), live("ConfigMap", map[string]any{"data": map[string]any{"a": "b"}}), true},
-		"namespaces keep their own": {object("Namespace", nil), live("Namespace", spec("kubernetes")), false},
-		"secret in plain":           {object("Secret", map[string]any{"stringData": map[string]any{"a": "b"}}), live("Secret", map[string]any{"type": "Opaque", "data": map[string]any{"a": "Yg=="}}), false},
+		"equal":                  {object("Gadget", spec("s")), live("Gadget", spec("s")), false},
+		"spec differs":           {object("Gadget", spec("s")), live("Gadget", spec("l")), true},
+		"status does not count":  {object("Gadget", spec("s")), live("Gadget", map[string]any{"spec": map[string]any{"size": "s"}, "status": map[string]any{"a": "b"}}), false},
+		"an owner is missing":    {object("Gadget", spec("s")), object("Gadget", spec("s")), true},
+		"extra live field":       {object("ConfigMap", nil), live("ConfigMap", map[string]any{"data": map[string]any{"a": "b"}}), true},
+		"namespace spec is kept": {object("Namespace", nil), live("Namespace", spec("kubernetes")), false},
+		"secret with stringData": {object("Secret", map[string]any{"stringData": map[string]any{"a": "b"}}), live("Secret", map[string]any{"type": "Opaque", "data": map[string]any{"a": "Yg=="}}), false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			desired, changed := toUpdate(row.required, row.live, owned)
-			if changed != row.changed {
-				t.Errorf("changed %v, want %v", changed, row.changed)
+			desired, changed := toUpdate(tc.required, tc.live, owned)
+			if changed != tc.changed {
+				t.Errorf("changed %v, want %v", changed, tc.changed)
 			}
-			if desired.GetResourceVersion() != row.live.GetResourceVersion() {
-				t.Errorf("version %q, want that of the live object", desired.GetResourceVersion())
+			if desired.GetResourceVersion() != tc.live.GetResourceVersion() {
+				t.Errorf("version %q, want the live version", desired.GetResourceVersion())
 			}
 		})
 	}
@@ -101,7 +101,7 @@ func TestDropNullCreationTimes(t *testing.T) {
 	}
 }
 
-func TestAnUpdateKeepsAggregatedRules(t *testing.T) {
+func TestUpdateKeepsAggregatedRules(t *testing.T) {
 	owned := ownership{reference: reference("ours", "1")}
 	role := func(fields string) *unstructured.Unstructured {
 		u := &unstructured.Unstructured{}
@@ -117,7 +117,7 @@ func TestAnUpdateKeepsAggregatedRules(t *testing.T) {
 		rules    = `"rules": [{"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]}]`
 		none     = `"rules": []`
 	)
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		required, want string
 		changed        bool
 	}{
@@ -126,12 +126,12 @@ func TestAnUpdateKeepsAggregatedRules(t *testing.T) {
 		"no longer aggregated": {none, none, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			desired, changed := toUpdate(role(row.required), role(selector+rules), owned)
-			if diff := cmp.Diff(content(role(row.want)), content(desired)); diff != "" {
+			desired, changed := toUpdate(role(tc.required), role(selector+rules), owned)
+			if diff := cmp.Diff(content(role(tc.want)), content(desired)); diff != "" {
 				t.Errorf("content (-want +got):\n%s", diff)
 			}
-			if changed != row.changed {
-				t.Errorf("changed %v, want %v", changed, row.changed)
+			if changed != tc.changed {
+				t.Errorf("changed %v, want %v", changed, tc.changed)
 			}
 		})
 	}

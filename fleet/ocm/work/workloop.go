@@ -17,25 +17,25 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/internal/reconcile"
 )
 
-// workLoop brings works to the spoke and, once they are deleted, off it.
+// workLoop applies works to the spoke and cleans up after deleted works.
 type workLoop struct {
 	*reconcile.Loop
-	hubClient   *hubClient
-	spokeClient spokeClient
-	works       workLister
-	records     *recordClient
-	applier     *applier
-	mapper      meta.RESTMapper
-	watches     *objectReader
-	resync      time.Duration
-	pruning     workqueue.TypedRateLimiter[string] // how long to wait for objects that take their time to go
+	hubClient    *hubClient
+	spokeClient  spokeClient
+	works        workLister
+	records      *recordClient
+	applier      *applier
+	mapper       meta.RESTMapper
+	watches      *objectReader
+	resync       time.Duration
+	pruneBackoff workqueue.TypedRateLimiter[string] // requeue delay while objects terminate
 }
 
-func newPruningBackoff() workqueue.TypedRateLimiter[string] {
+func newPruneBackoff() workqueue.TypedRateLimiter[string] {
 	return workqueue.NewTypedItemExponentialFailureRateLimiter[string](5*time.Millisecond, 1000*time.Second)
 }
 
-// sync is the reconcile of one work.
+// sync reconciles a ManifestWork.
 func (l *workLoop) sync(ctx context.Context, name string) (time.Duration, error) {
 	work := l.works.get(name)
 	if work == nil {
@@ -44,7 +44,7 @@ func (l *workLoop) sync(ctx context.Context, name string) (time.Duration, error)
 	if work.DeletionTimestamp != nil {
 		return 0, l.finalize(ctx, work)
 	}
-	work, err := l.adopt(ctx, work)
+	work, err := l.ensureFinalizer(ctx, work)
 	if err != nil {
 		return 0, err
 	}
@@ -54,11 +54,11 @@ func (l *workLoop) sync(ctx context.Context, name string) (time.Duration, error)
 	}
 
 	manifests := parseManifests(work.Spec.Workload.Manifests, l.mapper)
-	outcomes := l.applier.applyAll(ctx, work, manifests, referenceTo(record))
-	recorded, pruned, pruneErr := l.prune(ctx, work, record, outcomes)
+	results := l.applier.applyAll(ctx, work, manifests, referenceTo(record))
+	recorded, pruned, pruneErr := l.prune(ctx, work, record, results)
 
 	err = l.hubClient.updateStatus(ctx, work, func(current *manifestWork) workv1.ManifestWorkStatus {
-		return withOutcomes(current.Status, outcomes, current.Generation)
+		return withApplyResults(current.Status, results, current.Generation)
 	})
 	if err != nil {
 		return 0, err
@@ -66,18 +66,17 @@ func (l *workLoop) sync(ctx context.Context, name string) (time.Duration, error)
 	if err := l.records.setApplied(ctx, record, recorded); err != nil {
 		return 0, err
 	}
-	if err := errors.Join(retryable(outcomes), pruneErr); err != nil {
+	if err := errors.Join(retryable(results), pruneErr); err != nil {
 		return 0, err
 	}
 	if !pruned {
-		return l.pruning.When(name), nil
+		return l.pruneBackoff.When(name), nil
 	}
-	l.pruning.Forget(name)
+	l.pruneBackoff.Forget(name)
 	return wait.Jitter(l.resync, 0.5), nil
 }
 
-// adopt puts the agent's finalizer on a work that does not have it.
-func (l *workLoop) adopt(ctx context.Context, work *manifestWork) (*manifestWork, error) {
+func (l *workLoop) ensureFinalizer(ctx context.Context, work *manifestWork) (*manifestWork, error) {
 	if work.managed() {
 		return work, nil
 	}
@@ -88,25 +87,24 @@ func (l *workLoop) adopt(ctx context.Context, work *manifestWork) (*manifestWork
 	return l.hubClient.patch(ctx, work.Name, patch)
 }
 
-// prune lets go of what was recorded and is not in the work any more. It returns what is to be
-// recorded now and whether everything has gone; on an error the record stays as it is.
+// prune removes recorded objects that are no longer in the work. It returns the resources to record and whether pruning
+// has finished. On error it returns the existing list.
 func (l *workLoop) prune(
-	ctx context.Context, work *manifestWork, record *workv1.AppliedManifestWork, outcomes []outcome,
+	ctx context.Context, work *manifestWork, record *workv1.AppliedManifestWork, results []applyResult,
 ) (recorded []workv1.AppliedManifestResourceMeta, done bool, err error) {
 	recorded = record.Status.AppliedResources
-	// Without manifests there is no Applied condition either, and a work that never had one may
-	// be a copy on a new hub whose manifests are still to come: what is applied must stay.
-	if record.DeletionTimestamp != nil || len(outcomes) == 0 && !work.applied() {
+	// An empty work that was never applied may be an incomplete copy on a new hub. Keep its objects.
+	if record.DeletionTimestamp != nil || len(results) == 0 && !work.applied() {
 		return recorded, true, nil
 	}
-	current, err := l.spokeClient.recordable(ctx, outcomes)
+	current, err := l.spokeClient.appliedResources(ctx, results)
 	if err != nil {
 		return recorded, false, err
 	}
-	dropped := noLongerIn(current, recorded)
+	dropped := staleResources(current, recorded)
 	for _, resource := range dropped {
 		l.watches.unwatch(work.Name, objectOf(resource))
-		l.applier.unchanged.forget(resource.ResourceIdentifier)
+		l.applier.cache.forget(resource.ResourceIdentifier)
 	}
 	pending, err := l.spokeClient.removeRecorded(ctx, dropped, referenceTo(record))
 	if err != nil {
@@ -117,18 +115,18 @@ func (l *workLoop) prune(
 	return current, len(pending) == 0, nil
 }
 
-// finalize takes a deleted work off the spoke by deleting its record, and lets go of it when
-// the record, and so each object, has gone.
+// finalize deletes the record of a terminating work, and removes the work's finalizer once the record and its objects
+// are gone.
 func (l *workLoop) finalize(ctx context.Context, work *manifestWork) error {
 	if !work.managed() {
 		return nil
 	}
 	record, err := l.records.find(ctx, work.Name)
 	if apierrors.IsNotFound(err) {
-		return l.release(ctx, work)
+		return l.removeFinalizer(ctx, work)
 	}
 	if err != nil || record.DeletionTimestamp != nil {
-		return err // the end of the record is an event
+		return err // the record's delete event requeues the work
 	}
 	err = l.hubClient.updateStatus(ctx, work, func(current *manifestWork) workv1.ManifestWorkStatus {
 		status := *current.Status.DeepCopy()
@@ -141,11 +139,11 @@ func (l *workLoop) finalize(ctx context.Context, work *manifestWork) error {
 	return l.records.delete(ctx, record)
 }
 
-func (l *workLoop) release(ctx context.Context, work *manifestWork) error {
-	left := slices.DeleteFunc(slices.Clone(work.Finalizers), func(finalizer string) bool {
+func (l *workLoop) removeFinalizer(ctx context.Context, work *manifestWork) error {
+	remaining := slices.DeleteFunc(slices.Clone(work.Finalizers), func(finalizer string) bool {
 		return finalizer == workv1.ManifestWorkFinalizer
 	})
-	patch, err := mergepatch.Metadata(work, "finalizers", left)
+	patch, err := mergepatch.Metadata(work, "finalizers", remaining)
 	if err != nil {
 		return err
 	}
