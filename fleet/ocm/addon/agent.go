@@ -58,7 +58,7 @@ func NewAgent(options AgentOptions) (*Agent, error) {
 	spokeClient, errSpoke := kubernetes.NewForConfig(options.SpokeConfig)
 	for _, err := range []error{errHub, errSpoke} {
 		if err != nil {
-			return nil, fmt.Errorf("cannot make the clients for the addons of cluster %s: %w", options.ClusterName, err)
+			return nil, fmt.Errorf("cannot create the clients for the addons of cluster %s: %w", options.ClusterName, err)
 		}
 	}
 	return &Agent{options: options, hubClient: hubClient, spokeClient: spokeClient}, nil

@@ -25,11 +25,11 @@ import (
 func Enable(ctx context.Context, hubConfig *rest.Config, addon string, clusters []string, namespace string) error {
 	clusterClient, err := clusterclient.NewForConfig(hubConfig)
 	if err != nil {
-		return fmt.Errorf("cannot make a client to enable addon %s: %w", addon, err)
+		return fmt.Errorf("cannot create a client to enable addon %s: %w", addon, err)
 	}
 	hubClient, err := addonclient.NewForConfig(hubConfig)
 	if err != nil {
-		return fmt.Errorf("cannot make a client to enable addon %s: %w", addon, err)
+		return fmt.Errorf("cannot create a client to enable addon %s: %w", addon, err)
 	}
 	for _, cluster := range clusters {
 		if _, err := clusterClient.ClusterV1().ManagedClusters().Get(ctx, cluster, metav1.GetOptions{}); err != nil {
@@ -72,7 +72,7 @@ func enable(ctx context.Context, hubClient addonclient.Interface, name, cluster,
 func Disable(ctx context.Context, hubConfig *rest.Config, addon string, clusters []string) error {
 	hubClient, err := addonclient.NewForConfig(hubConfig)
 	if err != nil {
-		return fmt.Errorf("cannot make a client to disable addon %s: %w", addon, err)
+		return fmt.Errorf("cannot create a client to disable addon %s: %w", addon, err)
 	}
 	for _, cluster := range clusters {
 		err := hubClient.AddonV1alpha1().ManagedClusterAddOns(cluster).Delete(ctx, addon, metav1.DeleteOptions{})

@@ -59,7 +59,7 @@ func NewHub(config *rest.Config) (*Hub, error) {
 	workClient, errWork := workclient.NewForConfig(config)
 	for _, err := range []error{errAddon, errCluster, errWork} {
 		if err != nil {
-			return nil, fmt.Errorf("cannot make the clients for the hub's addons: %w", err)
+			return nil, fmt.Errorf("cannot create the clients for the hub's addons: %w", err)
 		}
 	}
 	addons := addoninformers.NewSharedInformerFactory(hubClient, 0)
