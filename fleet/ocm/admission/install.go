@@ -24,7 +24,7 @@ const (
 func Install(ctx context.Context, hubConfig *rest.Config, url string, caBundle []byte) error {
 	hubClient, err := client.New(hubConfig, client.Options{})
 	if err != nil {
-		return fmt.Errorf("cannot make a client to install the hub's admission webhooks: %w", err)
+		return fmt.Errorf("cannot create a client to install the hub's admission webhooks: %w", err)
 	}
 	for _, configuration := range []client.Object{
 		worksConfiguration(url, caBundle),

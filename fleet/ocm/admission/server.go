@@ -29,7 +29,7 @@ type Server struct {
 func Listen(ctx context.Context, hubConfig *rest.Config, certificate tls.Certificate) (*Server, error) {
 	kube, err := kubernetes.NewForConfig(hubConfig)
 	if err != nil {
-		return nil, fmt.Errorf("cannot make a client for the hub's access reviews: %w", err)
+		return nil, fmt.Errorf("cannot create a client for the hub's access reviews: %w", err)
 	}
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
