@@ -31,7 +31,7 @@ type Controller struct {
 func New(hubConfig *rest.Config) (*Controller, error) {
 	hubClient, err := clusterclient.NewForConfig(hubConfig)
 	if err != nil {
-		return nil, fmt.Errorf("cannot make a client for the hub's placements: %w", err)
+		return nil, fmt.Errorf("cannot create a client for the hub's placements: %w", err)
 	}
 	return &Controller{hubClient: hubClient, informers: clusterinformers.NewSharedInformerFactory(hubClient, 0)}, nil
 }
