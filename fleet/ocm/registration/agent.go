@@ -64,7 +64,7 @@ func NewAgent(options AgentOptions) (*Agent, error) {
 	spokeKube, errSpokeKube := kubernetes.NewForConfig(options.SpokeConfig)
 	for _, err := range []error{errHub, errHubKube, errSpoke, errSpokeKube} {
 		if err != nil {
-			return nil, fmt.Errorf("cannot make the clients of cluster %s: %w", options.ClusterName, err)
+			return nil, fmt.Errorf("cannot create the clients of cluster %s: %w", options.ClusterName, err)
 		}
 	}
 	return &Agent{

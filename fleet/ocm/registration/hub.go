@@ -46,11 +46,11 @@ type Hub struct {
 func NewHub(config *rest.Config) (*Hub, error) {
 	clusterClient, err := clusterclient.NewForConfig(config)
 	if err != nil {
-		return nil, fmt.Errorf("cannot make a client for the hub's clusters: %w", err)
+		return nil, fmt.Errorf("cannot create a client for the hub's clusters: %w", err)
 	}
 	kubeClient, err := kubernetes.NewForConfig(config)
 	if err != nil {
-		return nil, fmt.Errorf("cannot make a client for the hub: %w", err)
+		return nil, fmt.Errorf("cannot create a client for the hub: %w", err)
 	}
 	return &Hub{clusterClient: clusterClient, kubeClient: kubeClient}, nil
 }
