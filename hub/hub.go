@@ -254,7 +254,7 @@ func addProbes(mgr ctrl.Manager) error {
 		ctx, cancel := context.WithTimeout(request.Context(), time.Second)
 		defer cancel()
 		if !mgr.GetCache().WaitForCacheSync(ctx) {
-			return errors.New("the caches are not filled yet")
+			return errors.New("the caches have not synced")
 		}
 		return nil
 	}
