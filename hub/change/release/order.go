@@ -60,7 +60,6 @@ func (b *builder) addSteps() (err error) {
 		}
 	}
 	own := slices.Clone(b.result.Applications)
-	b.renameSiblings()
 	var early, middle, late []syncorder.Step
 	for _, step := range b.steps {
 		switch order := step.Compare(syncorder.Position{}); {
@@ -86,18 +85,6 @@ func (b *builder) addSteps() (err error) {
 	}
 	_, err = b.addWrapper(b.space.Name+"-after", late, slices.Concat(before, own, manifests))
 	return err
-}
-
-// renameSiblings updates dependencies between the package's Applications to the names that addSuffix assigned.
-func (b *builder) renameSiblings() {
-	suffix := b.space.Annotations[SuffixAnnotation]
-	for _, app := range b.result.Applications {
-		for i, entry := range app.Spec.DependsOn {
-			if entry.Kind != corev1alpha1.DependencySpace && entry.Namespace == "" && b.hasApplication(entry.Name+suffix) {
-				app.Spec.DependsOn[i].Name += suffix
-			}
-		}
-	}
 }
 
 // addWrapper adds and returns an Application for the steps, if there are any.

@@ -189,3 +189,18 @@ func TestSuffixRenamesSiblingDependencies(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+func TestSuffixIsAppendedToDependenciesOnce(t *testing.T) {
+	space := prod()
+	space.Annotations = map[string]string{release.SuffixAnnotation: "-prod"}
+	built, err := release.Build(space, content.Files{
+		"definition.yaml": definition,
+		"a.yaml":          strings.Replace(app, "name: shop", "name: db", 1),
+		"b.yaml":          strings.Replace(app, "name: shop", "name: db-prod", 1),
+		"c.yaml":          app + "  dependsOn: [{name: db}]\n",
+	}, nil)
+	testkit.Must(t, err)
+	if got := layout(built); got != "db-prod<>[web<0>] db-prod-prod<>[web<0>] shop-prod<db-prod>[web<0>]" {
+		t.Errorf("got %s", got)
+	}
+}

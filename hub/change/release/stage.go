@@ -3,8 +3,6 @@ package release
 import (
 	"cmp"
 
-	"k8s.io/apimachinery/pkg/util/sets"
-
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
@@ -15,16 +13,15 @@ const SuffixAnnotation = "change.wheelwright.dev/application-suffix"
 
 // addSuffix renames the Applications of the package and updates the dependencies between them.
 func (b *builder) addSuffix() {
-	suffix, renamed := b.space.Annotations[SuffixAnnotation], sets.New[string]()
+	suffix := b.space.Annotations[SuffixAnnotation]
 	for _, app := range b.result.Applications {
 		if app.Annotations[manifestset.NameFromSpaceAnnotation] != "true" {
-			renamed.Insert(app.Name)
 			app.Name += suffix
 		}
 	}
 	for _, app := range b.result.Applications {
 		for i, entry := range app.Spec.DependsOn {
-			if renamed.Has(entry.Name) && entry.Kind != corev1alpha1.DependencySpace && cmp.Or(entry.Namespace, Namespace(b.space)) == Namespace(b.space) {
+			if b.hasApplication(entry.Name+suffix) && entry.Kind != corev1alpha1.DependencySpace && cmp.Or(entry.Namespace, Namespace(b.space)) == Namespace(b.space) {
 				app.Spec.DependsOn[i].Name += suffix
 			}
 		}
