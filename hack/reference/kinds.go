@@ -51,6 +51,10 @@ func kind(crd apiextensionsv1.CustomResourceDefinitionSpec) *page {
 	return p
 }
 
+// progressDeadlineDescription replaces that field's description in OCM's type, which says that None waits indefinitely.
+const progressDeadlineDescription = "How long a cluster may be unhealthy before it counts as failed, such as 90s, 30m or 2h. " +
+	"With None, the component's progressDeadlineSeconds applies, or else the hub's default of 10 minutes."
+
 // fields returns a row for each field below a schema. Well-known Kubernetes types are not expanded.
 func fields(prefix string, schema apiextensionsv1.JSONSchemaProps) (rows [][]string) {
 	switch {
@@ -63,6 +67,9 @@ func fields(prefix string, schema apiextensionsv1.JSONSchemaProps) (rows [][]str
 	}
 	for _, name := range slices.Sorted(maps.Keys(schema.Properties)) {
 		field := schema.Properties[name]
+		if name == "progressDeadline" && strings.Contains(prefix, "rolloutStrategy.") {
+			field.Description = progressDeadlineDescription
+		}
 		limits := constraints(field, slices.Contains(schema.Required, name))
 		rows = append(rows, []string{quoted(prefix + name), typeOf(field), cell(strings.Join(limits, "; ")), cell(field.Description)})
 		rows = append(rows, fields(prefix+name+".", field)...)
