@@ -12,7 +12,7 @@ func TestDeprecatedAliases(t *testing.T) {
 		t.Helper()
 		var out, warnings strings.Builder
 		root := rootCommand()
-		root.PersistentPreRun = nil // it sets variables that other tests read
+		root.PersistentPreRunE = nil // it sets variables that other tests read
 		root.SetOut(&out)
 		root.SetErr(&warnings)
 		root.SetArgs(args)
