@@ -8,20 +8,20 @@ import (
 
 	clusterv1alpha1 "open-cluster-management.io/api/cluster/v1alpha1"
 
-	"wheelwright.dev/wheelwright/hub/internal/questiontest"
+	"wheelwright.dev/wheelwright/hub/internal/querytest"
 )
 
 // gateFixture is a rollout whose clusters answer heartbeats only on demand.
 type gateFixture struct {
 	*rollFixture
-	queries *questiontest.Dispatcher
+	queries *querytest.Dispatcher
 	// groups has the decision group of each cluster that is not in the first one.
 	groups map[string]int32
 }
 
 func newGateFixture(t *testing.T, strategy clusterv1alpha1.RolloutStrategy, clusters string) *gateFixture {
 	f := &gateFixture{rollFixture: newRollFixture(t, strategy, clusters)}
-	f.queries = questiontest.New(t, f.fake, func() time.Time { return f.now }, f.clusters...)
+	f.queries = querytest.New(t, f.fake, func() time.Time { return f.now }, f.clusters...)
 	f.restart()
 	return f
 }
@@ -177,7 +177,7 @@ func TestDependentsNeedRecentAnswer(t *testing.T) {
 // Workloads move to cluster c, which may have died since it became healthy.
 func TestRemovalNeedsHeartbeat(t *testing.T) {
 	f := newDepartureFixture(t, "a b c")
-	queries := questiontest.New(t, f.fake, func() time.Time { return f.now }, "c")
+	queries := querytest.New(t, f.fake, func() time.Time { return f.now }, "c")
 	f.Engine = New(queries, f.options)
 	f.policy.Strategy = progressive("1", "0", 10*time.Minute)
 	f.after(9*time.Minute, "c")

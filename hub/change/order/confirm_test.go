@@ -14,7 +14,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/change/gate"
-	"wheelwright.dev/wheelwright/hub/internal/questiontest"
+	"wheelwright.dev/wheelwright/hub/internal/querytest"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -26,7 +26,7 @@ type prodGate struct {
 	t          *testing.T
 	reconciler *Reconciler
 	liveReads  int
-	queries    *questiontest.Dispatcher
+	queries    *querytest.Dispatcher
 	facts      gate.Facts
 	decision   gate.Decision
 }
@@ -64,7 +64,7 @@ func newProdGate(t *testing.T, stage changev1alpha1.WorkflowStage) *prodGate {
 		g.liveReads++
 		return []string{string(owner)}, nil
 	}
-	g.queries = questiontest.New(t, owners, func() time.Time { return g.facts.Now }, "a", "b")
+	g.queries = querytest.New(t, owners, func() time.Time { return g.facts.Now }, "a", "b")
 	g.reconciler = &Reconciler{hubClient: builder.Build(), engine: rollout.New(g.queries, rollout.Options{})}
 	return g
 }

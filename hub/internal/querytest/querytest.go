@@ -1,6 +1,6 @@
-// Package questiontest lets gate tests control when each cluster answers a heartbeat query. It runs the real dispatcher
+// Package querytest lets gate tests control when each cluster answers a heartbeat query. It runs the real dispatcher
 // against a fake API. Start at New and Dispatcher.Answer.
-package questiontest
+package querytest
 
 import (
 	"context"
