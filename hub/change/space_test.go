@@ -199,7 +199,7 @@ func TestWindowHoldsReleases(t *testing.T) {
 	metav1.SetMetaDataAnnotation(&marked.ObjectMeta, "team", team.namespace)
 	testkit.Must(team, team.admin.Client.Patch(t.Context(), marked, client.MergeFrom(space)))
 	testkit.Must(team, team.admin.Client.Create(t.Context(), window))
-	t.Cleanup(func() { _ = team.admin.Client.Delete(t.Context(), window) }) // it may be gone
+	t.Cleanup(func() { _ = team.admin.Client.Delete(context.WithoutCancel(t.Context()), window) }) // it may be gone
 	team.edit("shop-prod", "main", "late", "servus")
 	team.awaitSpace("shop-prod", condition.Ready, "revision 2 is not released, and revision 1 stays: ChangeWindow "+team.namespace+" is closed until it is deleted: the auditors are here")
 	window.Spec.Until = &metav1.Time{Time: time.Now().Add(time.Second)}

@@ -369,3 +369,16 @@ func TestInvalidWindowMessage(t *testing.T) {
 		}
 	}
 }
+
+func TestIndefiniteWindowIsReportedOverTimedOne(t *testing.T) {
+	freeze := &changev1alpha1.ChangeWindow{ObjectMeta: metav1.ObjectMeta{Name: "freeze"}}
+	night := &changev1alpha1.ChangeWindow{ObjectMeta: metav1.ObjectMeta{Name: "night"}}
+	night.Spec.Hours = &changev1alpha1.WeeklyHours{Days: []changev1alpha1.Weekday{"Mon"}, From: "22:00", To: "23:00", TimeZone: "UTC"}
+	noon := time.Date(2026, time.January, 5, 12, 0, 0, 0, time.UTC)
+	for _, windows := range [][]*changev1alpha1.ChangeWindow{{freeze, night}, {night, freeze}} {
+		closed, _ := gate.CheckWindows(windows, gate.Attributes(&changev1alpha1.Space{}, nil), "", noon)
+		if closed == nil || !closed.Opens.IsZero() {
+			t.Errorf("%s first: got %v, want the window without an end", windows[0].Name, closed)
+		}
+	}
+}

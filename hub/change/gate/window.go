@@ -36,7 +36,7 @@ func CheckWindows(windows []*changev1alpha1.ChangeWindow, space where.Space, ord
 		}
 		open, transition := isOpen(window.Spec, now)
 		next = rollout.Earlier(next, transition)
-		if !open && (closed == nil || closed.Opens.Before(transition) || transition.IsZero()) {
+		if !open && (closed == nil || transition.IsZero() || !closed.Opens.IsZero() && closed.Opens.Before(transition)) {
 			closed = &Closed{window.Name, closedReason(window.Spec), transition}
 		}
 	}
