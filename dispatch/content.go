@@ -22,8 +22,8 @@ import (
 // by its admission webhook.
 const MaxManifestBytes = 500 * 1024
 
-// hashVersion identifies the canonical form used to hash new content. A work keeps its version until its content
-// changes, so a new version alone rewrites nothing.
+// hashVersion identifies the canonical form used to hash content. Before changing it, teach Is the earlier forms, or an
+// upgrade would rewrite every work.
 const hashVersion = "v1"
 
 // revisionFieldSize is an upper bound on the JSON that the revision adds, including a spec if the object has none.

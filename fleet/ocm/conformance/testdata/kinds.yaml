@@ -1,4 +1,4 @@
-# The kinds that the rows' manifests are of. The agent may apply those of the group
+# The kinds of the tests' manifests. The agent may apply those of the group
 # conformance.wheelwright.dev; forbidden.wheelwright.dev is closed to it.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
