@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -75,13 +76,19 @@ func (u *tutorial) step(t *testing.T, command, expected string) {
 	if strings.HasSuffix(command, "# exits with 1") {
 		wantCode = 1
 	}
-	output, code := u.run(t, command)
-	t.Log(output)
-	if code != wantCode {
-		t.Fatalf("%s: exit code %d, want %d", command, code, wantCode)
+	check := func(context.Context) error {
+		output, code := u.run(t, command)
+		if code != wantCode || expected != "" && !matchesOutput(normalizeOutput(output), normalizeOutput(expected)) {
+			return fmt.Errorf("%s: got exit code %d and:\n%s\nwant %d and:\n%s", command, code, output, wantCode, expected)
+		}
+		t.Log(output)
+		return nil
 	}
-	if expected != "" && !matchesOutput(normalizeOutput(output), normalizeOutput(expected)) {
-		t.Errorf("%s: the output above does not match the tutorial:\n%s", command, expected)
+	// On a busy machine, the cause of a failure can reach the hub after the preceding command has timed out.
+	if strings.HasPrefix(command, "wheel why ") || strings.HasPrefix(command, "wheel list ") {
+		testkit.Retry(t, time.Minute, check)
+	} else {
+		testkit.Must(t, check(suiteCtx))
 	}
 }
 
