@@ -7,9 +7,9 @@ spec:
   apiVersion: v1
   files:
     template.cue: |
-      // A Helm release as a Component: the workflow installs it, and the one object here tells which release it is.
+      // A Helm release as a Component: the workflow installs it, and the only output records its name.
 
-      // What a person who uses this definition may write under properties.
+      // The properties that users can set.
       parameters: {
       	// The chart's name in the repository, an oci:// reference, or a path that the agent's operator allows.
       	chart: string
@@ -28,7 +28,7 @@ spec:
       			kind:       "ConfigMap"
       			metadata: {
       				name: "\(context.name)-release"
-      				// Where no workflow has run, as in wheel render, it is the name that the release would get.
+      				// If no workflow has run, as in wheel render, use the name that the release would get.
       				annotations: "helm.sh/release-name": *context.workflow.releaseName | context.name
       			}
       			data: {

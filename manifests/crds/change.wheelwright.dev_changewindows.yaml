@@ -50,7 +50,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: ChangeWindowSpec says when Spaces may change.
+            description: ChangeWindowSpec sets when Spaces may change.
             properties:
               exceptions:
                 description: exceptions are ChangeOrders that can proceed anyway,
@@ -63,8 +63,8 @@ spec:
                 type: array
                 x-kubernetes-list-type: set
               from:
-                description: from and until limit a stop. By default it begins at
-                  once, and ends when the ChangeWindow is deleted.
+                description: from and until limit a freeze. By default it starts immediately,
+                  and lasts until the window is deleted.
                 format: date-time
                 type: string
                 x-kubernetes-validations:
@@ -77,8 +77,7 @@ spec:
                   days:
                     description: days on which they begin. Defaults to all.
                     items:
-                      description: Weekday is a day, in English, of which the first
-                        three letters count.
+                      description: Weekday is a three-letter English day name.
                       enum:
                       - Mon
                       - Tue

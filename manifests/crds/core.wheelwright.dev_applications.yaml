@@ -242,7 +242,7 @@ spec:
                     progressDeadlineSeconds:
                       description: |-
                         progressDeadlineSeconds is the time for the component to become healthy on a cluster, before it counts as failed there. Default
-                        600. A progressDeadline of the rolloutStrategy comes first.
+                        600. A progressDeadline of the rolloutStrategy wins.
                       format: int32
                       maximum: 604800
                       minimum: 1
@@ -496,8 +496,8 @@ spec:
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       type: string
                     namespace:
-                      description: namespace on the hub. Defaults to that of the object
-                        that has this entry.
+                      description: namespace on the hub. Defaults to the dependent's
+                        namespace.
                       maxLength: 63
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       type: string
@@ -1195,8 +1195,8 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   namespace:
-                    description: namespace of these Applications. Another one than
-                      its own is allowed only if they belong to the same Space.
+                    description: namespace of these Applications. A different namespace
+                      is allowed only if they belong to the same Space.
                     maxLength: 63
                     type: string
                   successors:
@@ -1487,11 +1487,11 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               deliveries:
-                description: deliveries is what each cluster has been given. Like
-                  the counts, it is updated at most once a second.
+                description: deliveries summarizes each cluster's content. Like the
+                  counts, it is updated at most once a second.
                 properties:
                   clusters:
-                    description: clusters that have anything of the Application, sorted
+                    description: clusters that have any of its Components, sorted
                       by name.
                     items:
                       type: string
@@ -1524,8 +1524,8 @@ spec:
                           type: boolean
                         digest:
                           description: digest of its content on all of these clusters.
-                            wheel diff checks against it what it rebuilds from the
-                            stored revision.
+                            wheel diff uses it to verify content rebuilt from the
+                            revision.
                           type: string
                         fullName:
                           description: fullName is the name of the Component on the

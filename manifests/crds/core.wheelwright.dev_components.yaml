@@ -684,8 +684,8 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               deletionStage:
-                description: 'deletionStage is what the deletion of the Component
-                  is at: Handover, Workflow or Objects.'
+                description: 'deletionStage is the progress of the deletion: Handover,
+                  Workflow or Objects.'
                 type: string
               details:
                 additionalProperties:

@@ -281,8 +281,8 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     uid:
-                      description: uid is that of the Job. It is empty if the agent
-                        has not seen the Job.
+                      description: uid of the Job. It is empty if the agent has not
+                        seen the Job.
                       type: string
                     version:
                       description: version is a hash of the Job's spec. A Job runs
@@ -378,7 +378,7 @@ spec:
             - component
             type: object
             x-kubernetes-validations:
-            - message: what is tracked stands either in resources or in compressed
+            - message: resources and compressed are mutually exclusive
               rule: '!has(self.compressed) || !has(self.resources)'
         required:
         - spec

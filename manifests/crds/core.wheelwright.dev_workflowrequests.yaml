@@ -166,7 +166,7 @@ spec:
           status:
             default:
               observedGeneration: -1
-            description: WorkflowRequestStatus is what the clusters have done.
+            description: WorkflowRequestStatus holds the per-cluster results.
             properties:
               completionTime:
                 description: completionTime is when the request ended. The hub deletes

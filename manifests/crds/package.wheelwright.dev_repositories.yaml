@@ -57,8 +57,8 @@ spec:
             properties:
               approvalPolicy:
                 default: Anyone
-                description: approvalPolicy is who may approve what is proposed here,
-                  among those with permission to approve.
+                description: approvalPolicy restricts which users with the approve
+                  permission may approve a revision.
                 enum:
                 - Anyone
                 - SecondPerson
@@ -73,7 +73,7 @@ spec:
                   is for.
                 type: string
               git:
-                description: git is the repository of type git.
+                description: git is required for the type git.
                 properties:
                   branch:
                     default: main
@@ -111,17 +111,15 @@ spec:
                 type: object
               type:
                 default: cluster
-                description: type is git where published revisions are read from and
-                  written to a git repository, and cluster where they are kept in
-                  the hub.
+                description: type is git to read and write published revisions in
+                  a git repository, or cluster to store them on the hub.
                 enum:
                 - cluster
                 - git
                 type: string
             type: object
             x-kubernetes-validations:
-            - message: a repository of type git, and only such a one, has the field
-                git
+            - message: the field git must be set if and only if the type is git
               rule: (has(self.type) && self.type == 'git') == has(self.git)
             - message: 'type, git.repo and git.directory cannot change: create another
                 Repository'
@@ -210,7 +208,7 @@ spec:
         type: object
         x-kubernetes-validations:
         - message: the name of a Repository must have at most 63 characters and no
-            dots, since names of what it holds begin with it and a dot
+            dots, because it prefixes the names of its revisions
           rule: size(self.metadata.name) <= 63 && !self.metadata.name.contains('.')
     served: true
     storage: true

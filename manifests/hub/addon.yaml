@@ -5,7 +5,7 @@ kind: ClusterManagementAddOn
 metadata:
   name: wheelwright
 spec:
-  # No installStrategy: it is Manual by default, and an upgrade would take back another one.
+  # No installStrategy: the default is Manual, and an upgrade would overwrite a user's choice.
   addOnMeta:
     displayName: Wheelwright
     description: Renders, applies and judges the components that the hub delivers to the cluster.

@@ -1,5 +1,5 @@
 # Generated from charts/wheelwright-hub by 'make generate'.
-# Who may decide what about ChangeOrders. The API server enforces it for every client.
+# Authorizes decisions on ChangeOrders. The API server enforces this for every client.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -41,7 +41,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: ChangeOrder brings one change from the base of a component to
+        description: ChangeOrder promotes a change from the base of a component to
           its variants, in the stages of a ChangeWorkflow.
         properties:
           apiVersion:
@@ -65,8 +65,8 @@ spec:
             description: ChangeOrderSpec describes a change and how far it may go.
             properties:
               author:
-                description: author is the user name of the person who creates the
-                  order. Approvals of the author do not count.
+                description: author is the user who creates the order. The author's
+                  approvals do not count.
                 maxLength: 253
                 minLength: 1
                 type: string
@@ -75,19 +75,18 @@ spec:
                   for a new revision, or to roll back a stage. Only the hub sets it.'
                 type: boolean
               decisions:
-                description: decisions of people, in the order in which they were
-                  made.
+                description: decisions by users, oldest first.
                 items:
-                  description: Decision is what a person has decided. Decisions are
-                    never changed or removed.
+                  description: Decision is a user's action on an order. It cannot
+                    be changed or removed.
                   properties:
                     by:
-                      description: by is the user name of the person.
+                      description: by is the user who decided.
                       maxLength: 253
                       minLength: 1
                       type: string
                     contents:
-                      description: contents is status.contents as the person saw it.
+                      description: contents is the reviewed status.contents.
                       maxLength: 253
                       type: string
                     number:
@@ -104,7 +103,7 @@ spec:
                       maxLength: 63
                       type: string
                     type:
-                      description: DecisionType is what a person decides about a ChangeOrder.
+                      description: DecisionType is the type of a Decision.
                       enum:
                       - Approve
                       - Reject
@@ -135,11 +134,11 @@ spec:
                 - message: a decision cannot be removed
                   rule: oldSelf.all(o, self.exists(n, n.number == o.number))
               description:
-                description: description of the change for people.
+                description: description of the change.
                 maxLength: 1000
                 type: string
               fast:
-                description: fast leaves out the soaks of an order that reverts another
+                description: fast skips the soaks of an order that reverts another
                   one.
                 type: boolean
               forcedStages:
@@ -168,8 +167,8 @@ spec:
                 maxLength: 253
                 type: string
               paused:
-                description: paused keeps the change where it is, also on the clusters
-                  that have not received it yet.
+                description: paused stops the promotion, and the rollout to clusters
+                  that lack the change.
                 type: boolean
               promoteTo:
                 description: promoteTo is the last stage that the change may enter.
@@ -177,7 +176,7 @@ spec:
                 maxLength: 63
                 type: string
               promotedBy:
-                description: promotedBy is the user name of the person who set promoteTo.
+                description: promotedBy is the user who set promoteTo.
                 maxLength: 253
                 type: string
               reverts:
@@ -191,12 +190,12 @@ spec:
                 minLength: 1
                 type: string
               workflow:
-                description: workflow that the change follows. The order keeps it
-                  as it is when the order is created.
+                description: workflow that the change follows. It is pinned when the
+                  order is created.
                 properties:
                   name:
-                    description: name of the document. It can be left out where the
-                      package has only one.
+                    description: name of the document. It can be omitted if the package
+                      has only one.
                     maxLength: 253
                     type: string
                   space:
@@ -214,7 +213,7 @@ spec:
             - workflow
             type: object
             x-kubernetes-validations:
-            - message: 'what a ChangeOrder carries, and where, cannot change: create
+            - message: 'the revision and scope of a ChangeOrder cannot change: create
                 another one'
               rule: self.space == oldSelf.space && self.workflow == oldSelf.workflow
                 && self.author == oldSelf.author && has(self.packageRevision) == has(oldSelf.packageRevision)
@@ -236,8 +235,8 @@ spec:
             description: ChangeOrderStatus is the observed state of a ChangeOrder.
             properties:
               conditions:
-                description: conditions have Ready, which is True when the order is
-                  complete. Its message says in a sentence what it waits for.
+                description: conditions has Ready, which is True when the order is
+                  complete. Its message explains what the order waits for.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -314,7 +313,7 @@ spec:
                     message:
                       type: string
                     packageRevision:
-                      description: packageRevision to look at, if the change could
+                      description: packageRevision to inspect, if the change could
                         not be merged.
                       type: string
                     reason:
@@ -335,7 +334,7 @@ spec:
                 description: measurements of the checks at the gate that the order
                   is at, and of checks that failed.
                 items:
-                  description: Measurement sums up what one check has measured for
+                  description: Measurement summarizes the results of one check for
                     one Space.
                   properties:
                     check:
@@ -425,15 +424,15 @@ spec:
                 format: int64
                 type: integer
               packageRevision:
-                description: packageRevision is the PackageRevision that is carried,
+                description: packageRevision is the PackageRevision being promoted,
                   revisionNumber its number, and contents the name of its files.
                 type: string
               packageRevisionUID:
                 description: packageRevisionUID is the UID of that PackageRevision.
-                  Another one can have its name and number later.
+                  Its name and number can be reused.
                 type: string
               phase:
-                description: ChangeOrderPhase sums up where an order is.
+                description: ChangeOrderPhase is the phase of an order.
                 type: string
               revisionNumber:
                 format: int64
@@ -441,16 +440,16 @@ spec:
               stages:
                 description: stages in the order in which they get the change.
                 items:
-                  description: StageStatus is where a stage is.
+                  description: StageStatus is a stage's state.
                   properties:
                     begun:
-                      description: begun is when the first Space of the stage began
-                        to take the change.
+                      description: begun is when promotion to the stage's first Space
+                        started.
                       format: date-time
                       type: string
                     clusters:
-                      description: clusters of these Spaces, those without the change
-                        among the waiting.
+                      description: clusters of these Spaces. Any without the change
+                        count as waiting.
                       properties:
                         desired:
                           description: desired is how many clusters are selected.
@@ -482,8 +481,8 @@ spec:
                       format: int32
                       type: integer
                     joined:
-                      description: joined Spaces came later, and left ones are not
-                        in the stage any more.
+                      description: joined lists Spaces added to the stage later, and
+                        left those removed.
                       items:
                         type: string
                       type: array
@@ -495,8 +494,8 @@ spec:
                       x-kubernetes-list-type: atomic
                     members:
                       description: |-
-                        members is how many Spaces are in the stage now. Of those, taken have the change, released deliver it, healthy are proven to be healthy with
-                        it, and failed are not healthy with it, or cannot take it.
+                        members counts the stage's current Spaces. Of those, taken have the change, released deliver it, healthy are
+                        verified healthy with it, and failed are unhealthy or cannot merge it.
                       format: int32
                       type: integer
                     message:
@@ -542,7 +541,7 @@ spec:
                       that it was read from.
                     type: string
                   final:
-                    description: WorkflowFinal says when a change is complete.
+                    description: WorkflowFinal defines when a change is complete.
                     properties:
                       checks:
                         description: checks are Prometheus queries about the Spaces
@@ -601,8 +600,8 @@ spec:
                         description: prerequisites of the Spaces in the last stage.
                         items:
                           description: |-
-                            Prerequisite is what must hold of every Space of a stage before the next stage can begin. That these Spaces have the change is always
-                            required.
+                            Prerequisite is a condition that every Space of a stage must meet before the next stage starts. Having the change is
+                            always required.
                           type: string
                         type: array
                         x-kubernetes-list-type: atomic
@@ -623,14 +622,14 @@ spec:
                         at the same time.
                       properties:
                         approvals:
-                          description: approvals is how many people must approve that
-                            the stage begins.
+                          description: approvals is how many users must approve the
+                            stage.
                           format: int32
                           type: integer
                         checks:
-                          description: checks are Prometheus queries about the Spaces
-                            of the stage before, which must stay within thresholds
-                            during the soak.
+                          description: |-
+                            checks are Prometheus queries about the previous stage's Spaces, which must stay within thresholds during the
+                            soak.
                           items:
                             description: Check is a Prometheus query that must stay
                               within thresholds during a soak. It is measured for
@@ -703,8 +702,9 @@ spec:
                           type: string
                         onFailure:
                           description: |-
-                            onFailure is Stop or Rollback. Defaults to Stop. Rollback applies when the stage's Spaces are unhealthy with the change or fail a check,
-                            and to the stage before when one of this stage's checks fails. The stage must then be healthy before the order goes on.
+                            onFailure is Stop or Rollback. Defaults to Stop. Rollback applies if the stage's Spaces are unhealthy with the
+                            change or fail a check, and to the previous stage if one of this stage's checks fails. The stage must then be
+                            healthy before the order continues.
                           type: string
                         overrides:
                           description: overrides are added to those of the base in
@@ -1018,17 +1018,17 @@ spec:
                           pattern: ^[^/]
                           type: string
                         prerequisites:
-                          description: prerequisites for entering the stage, of the
-                            Spaces in the stage before it.
+                          description: prerequisites that the previous stage's Spaces
+                            must meet.
                           items:
                             description: |-
-                              Prerequisite is what must hold of every Space of a stage before the next stage can begin. That these Spaces have the change is always
-                              required.
+                              Prerequisite is a condition that every Space of a stage must meet before the next stage starts. Having the change is
+                              always required.
                             type: string
                           type: array
                           x-kubernetes-list-type: atomic
                         soak:
-                          description: soak is how long the Spaces of the stage before
+                          description: soak is how long the previous stage's Spaces
                             must have been healthy.
                           type: string
                         target:
@@ -1105,8 +1105,8 @@ spec:
                               - name
                               type: object
                             rolloutStrategy:
-                              description: rolloutStrategy is that of the target of
-                                a Space. It is validated when the hub writes the variant.
+                              description: rolloutStrategy is as in a Space's target.
+                                It is validated when the hub writes the variant.
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                           type: object
@@ -1147,8 +1147,8 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: the name of a ChangeOrder must have at most 50 characters, since
-            names of what it makes begin with it
+        - message: the name of a ChangeOrder must have at most 50 characters, because
+            it prefixes the names of generated objects
           rule: size(self.metadata.name) <= 50
     selectableFields:
     - jsonPath: .status.phase
@@ -1217,22 +1217,21 @@ spec:
           metadata:
             type: object
           spec:
-            description: ChangeRecordSpec is one thing that happened to a ChangeOrder,
-              or to a gated Space without one.
+            description: ChangeRecordSpec is an event of a ChangeOrder, or of a gated
+              Space without an order.
             properties:
               by:
-                description: by is who caused it.
+                description: by is the acting user.
                 type: string
               contents:
-                description: contents is the name of the files that the order carries,
-                  and workflowHash the hash of the workflow.
+                description: contents is the name of the order's files, and workflowHash
+                  the hash of the workflow.
                 type: string
               evidence:
                 description: evidence is the state of the Spaces of the previous stage
                   at that moment.
                 items:
-                  description: RecordedSpace is how a Space stood at the time of a
-                    record.
+                  description: RecordedSpace is a Space's state at the time of a record.
                   properties:
                     contents:
                       type: string
@@ -1257,9 +1256,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               measurements:
-                description: measurements of the checks that it rests on.
+                description: measurements of the supporting checks.
                 items:
-                  description: Measurement sums up what one check has measured for
+                  description: Measurement summarizes the results of one check for
                     one Space.
                   properties:
                     check:
@@ -1345,10 +1344,9 @@ spec:
               orderUID:
                 type: string
               spaces:
-                description: spaces that it is about.
+                description: spaces that it affects.
                 items:
-                  description: RecordedSpace is how a Space stood at the time of a
-                    record.
+                  description: RecordedSpace is a Space's state at the time of a record.
                   properties:
                     contents:
                       type: string
@@ -1379,7 +1377,7 @@ spec:
                 format: date-time
                 type: string
               type:
-                description: RecordType is what a ChangeRecord tells of.
+                description: RecordType is the type of a ChangeRecord.
                 type: string
               workflowHash:
                 type: string
@@ -1452,7 +1450,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: ChangeWindowSpec says when Spaces may change.
+            description: ChangeWindowSpec sets when Spaces may change.
             properties:
               exceptions:
                 description: exceptions are ChangeOrders that can proceed anyway,
@@ -1465,8 +1463,8 @@ spec:
                 type: array
                 x-kubernetes-list-type: set
               from:
-                description: from and until limit a stop. By default it begins at
-                  once, and ends when the ChangeWindow is deleted.
+                description: from and until limit a freeze. By default it starts immediately,
+                  and lasts until the window is deleted.
                 format: date-time
                 type: string
                 x-kubernetes-validations:
@@ -1479,8 +1477,7 @@ spec:
                   days:
                     description: days on which they begin. Defaults to all.
                     items:
-                      description: Weekday is a day, in English, of which the first
-                        three letters count.
+                      description: Weekday is a three-letter English day name.
                       enum:
                       - Mon
                       - Tue
@@ -1633,8 +1630,8 @@ spec:
                       Space's own.
                     properties:
                       name:
-                        description: name of the document. It can be left out where
-                          the package has only one.
+                        description: name of the document. It can be omitted if the
+                          package has only one.
                         maxLength: 253
                         type: string
                       space:
@@ -1690,8 +1687,8 @@ spec:
                 - id
                 x-kubernetes-list-type: map
               deletionProtection:
-                description: deletionProtection is that of the released Applications
-                  that do not set it. Defaults to the hub's setting.
+                description: deletionProtection is the default for released Applications.
+                  Defaults to the hub's setting.
                 type: boolean
               dependsOn:
                 description: |-
@@ -1721,8 +1718,8 @@ spec:
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       type: string
                     namespace:
-                      description: namespace on the hub. Defaults to that of the object
-                        that has this entry.
+                      description: namespace on the hub. Defaults to the dependent's
+                        namespace.
                       maxLength: 63
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       type: string
@@ -1858,15 +1855,15 @@ spec:
                             type: array
                             x-kubernetes-list-type: atomic
                           namePrefix:
-                            description: namePrefix replaces that of the kustomization.
+                            description: namePrefix overrides the kustomization's.
                             maxLength: 200
                             type: string
                           nameSuffix:
-                            description: nameSuffix replaces that of the kustomization.
+                            description: nameSuffix overrides the kustomization's.
                             maxLength: 200
                             type: string
                           namespace:
-                            description: namespace replaces that of all objects.
+                            description: namespace is set on all objects.
                             maxLength: 63
                             type: string
                           patches:
@@ -2704,8 +2701,7 @@ spec:
                 anyOf:
                 - type: integer
                 - type: string
-                description: removalLimit is that of the released Applications that
-                  do not set it.
+                description: removalLimit is the default for released Applications.
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
                 - message: removalLimit must be a number of clusters, or a percentage
@@ -2750,7 +2746,7 @@ spec:
                 x-kubernetes-list-type: map
               serviceAccountName:
                 description: |-
-                  serviceAccountName is that of the Applications that are released. With target.hub, it is the account in this namespace that applies
+                  serviceAccountName is set on the released Applications. With target.hub, it is the account in this namespace that applies
                   the objects, and you must be allowed to impersonate it.
                 maxLength: 253
                 type: string
@@ -3116,7 +3112,7 @@ spec:
                   packages.
                 properties:
                   final:
-                    description: final says when a change is complete.
+                    description: final defines when a change is complete.
                     properties:
                       checks:
                         description: checks are Prometheus queries about the Spaces
@@ -3175,8 +3171,8 @@ spec:
                         description: prerequisites of the Spaces in the last stage.
                         items:
                           description: |-
-                            Prerequisite is what must hold of every Space of a stage before the next stage can begin. That these Spaces have the change is always
-                            required.
+                            Prerequisite is a condition that every Space of a stage must meet before the next stage starts. Having the change is
+                            always required.
                           type: string
                         type: array
                         x-kubernetes-list-type: atomic
@@ -3193,14 +3189,14 @@ spec:
                         at the same time.
                       properties:
                         approvals:
-                          description: approvals is how many people must approve that
-                            the stage begins.
+                          description: approvals is how many users must approve the
+                            stage.
                           format: int32
                           type: integer
                         checks:
-                          description: checks are Prometheus queries about the Spaces
-                            of the stage before, which must stay within thresholds
-                            during the soak.
+                          description: |-
+                            checks are Prometheus queries about the previous stage's Spaces, which must stay within thresholds during the
+                            soak.
                           items:
                             description: Check is a Prometheus query that must stay
                               within thresholds during a soak. It is measured for
@@ -3273,8 +3269,9 @@ spec:
                           type: string
                         onFailure:
                           description: |-
-                            onFailure is Stop or Rollback. Defaults to Stop. Rollback applies when the stage's Spaces are unhealthy with the change or fail a check,
-                            and to the stage before when one of this stage's checks fails. The stage must then be healthy before the order goes on.
+                            onFailure is Stop or Rollback. Defaults to Stop. Rollback applies if the stage's Spaces are unhealthy with the
+                            change or fail a check, and to the previous stage if one of this stage's checks fails. The stage must then be
+                            healthy before the order continues.
                           type: string
                         overrides:
                           description: overrides are added to those of the base in
@@ -3588,17 +3585,17 @@ spec:
                           pattern: ^[^/]
                           type: string
                         prerequisites:
-                          description: prerequisites for entering the stage, of the
-                            Spaces in the stage before it.
+                          description: prerequisites that the previous stage's Spaces
+                            must meet.
                           items:
                             description: |-
-                              Prerequisite is what must hold of every Space of a stage before the next stage can begin. That these Spaces have the change is always
-                              required.
+                              Prerequisite is a condition that every Space of a stage must meet before the next stage starts. Having the change is
+                              always required.
                             type: string
                           type: array
                           x-kubernetes-list-type: atomic
                         soak:
-                          description: soak is how long the Spaces of the stage before
+                          description: soak is how long the previous stage's Spaces
                             must have been healthy.
                           type: string
                         target:
@@ -3675,8 +3672,8 @@ spec:
                               - name
                               type: object
                             rolloutStrategy:
-                              description: rolloutStrategy is that of the target of
-                                a Space. It is validated when the hub writes the variant.
+                              description: rolloutStrategy is as in a Space's target.
+                                It is validated when the hub writes the variant.
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                           type: object
@@ -3747,8 +3744,8 @@ spec:
                 description: automaticOrders is the state of spec.automaticOrders.
                 properties:
                   comparison:
-                    description: comparison says whether the newest revision undoes
-                      the change of the running order.
+                    description: comparison shows if the newest revision undoes the
+                      change of the running order.
                     properties:
                       orderUID:
                         description: orderUID is the UID of the order. It is empty
@@ -3804,7 +3801,7 @@ spec:
                 type: boolean
               closedWindows:
                 description: closedWindows hold the Space until they open, even if
-                  its labels change. The hub notes them under an enforced workflow.
+                  its labels change. The hub sets them under an enforced workflow.
                 items:
                   description: ClosedWindow is a ChangeWindow that selected a Space
                     while it was closed.
@@ -3812,8 +3809,8 @@ spec:
                     name:
                       type: string
                     whereSpace:
-                      description: whereSpace is the selector that it had. If that
-                        is edited, the Space is selected anew.
+                      description: whereSpace is its selector at that time. An edit
+                        reevaluates the selection.
                       type: string
                   required:
                   - name
@@ -3923,9 +3920,10 @@ spec:
                 type: object
               conditions:
                 description: |-
-                  conditions are Ready, Removing while clusters are about to lose workloads, and of the release: Synced if it is on all clusters, Succeeded if it has been healthy on all of them, and Healthy if it
-                  is so now. The last transition time tells since when. SourceReady is present with spec.git or spec.cloneUpstream, and VariantsReady if
-                  stages have targets.
+                  conditions are Ready, and Removing while clusters are about to lose workloads. The release is Synced if it is on
+                  all clusters, Succeeded if it has been healthy on all of them, and Healthy if it is now; see lastTransitionTime
+                  for since when. SourceReady is present with spec.git or spec.cloneUpstream, and VariantsReady if stages have
+                  targets.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -4011,8 +4009,8 @@ spec:
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       type: string
                     namespace:
-                      description: namespace on the hub. Defaults to that of the object
-                        that has this entry.
+                      description: namespace on the hub. Defaults to the dependent's
+                        namespace.
                       maxLength: 63
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       type: string
@@ -4184,14 +4182,13 @@ spec:
                 format: date-time
                 type: string
               objects:
-                description: objects that it consists of.
+                description: objects of the release.
                 items:
                   description: ReleasedObject is an object on the hub that a release
                     consists of.
                   properties:
                     generation:
-                      description: generation that the object had when the hub wrote
-                        it last.
+                      description: generation of the object after the hub's last write.
                       format: int64
                       type: integer
                     kind:
@@ -4336,7 +4333,7 @@ spec:
                       with its files, which never change.
                     type: string
                   generation:
-                    description: generation of the Space that it was made with.
+                    description: generation of the Space at release time.
                     format: int64
                     type: integer
                   hash:
@@ -4351,8 +4348,8 @@ spec:
                     description: packageRevision is its name.
                     type: string
                   paused:
-                    description: 'paused: clusters that do not have it yet do not
-                      get it for now.'
+                    description: paused is true while the rollout to more clusters
+                      is on hold.
                     type: boolean
                   restores:
                     description: restores is the number of the earlier revision whose
@@ -4372,8 +4369,8 @@ spec:
                     format: date-time
                     type: string
                   uid:
-                    description: uid of the PackageRevision. Another one can have
-                      its name and number later.
+                    description: uid of the PackageRevision. Its name and number can
+                      be reused.
                     type: string
                   unchangedSince:
                     description: unchangedSince is the number of an earlier revision,
@@ -4396,8 +4393,8 @@ spec:
                   versions has the chart versions, commit and images of the release, followed by those of earlier releases that clusters may still
                   run. It has at most 8 entries.
                 items:
-                  description: 'ReleaseVersion describes a release in the terms of
-                    its authors. It is informational: the hub decides nothing by it.'
+                  description: ReleaseVersion describes a release by its charts, commit
+                    and images. It is only informational.
                   properties:
                     applications:
                       additionalProperties:
@@ -4408,7 +4405,7 @@ spec:
                       type: object
                     baseRevision:
                       description: |-
-                        baseRevision is the revision of the base Space that it was made from, which is the number that wheel deploy printed. It is absent
+                        baseRevision is the revision of the base Space that it derives from, which is the number that wheel deploy printed. It is absent
                         if that revision cannot be found.
                       format: int64
                       type: integer
@@ -4436,7 +4433,7 @@ spec:
                       description: commit is the git commit that introduced its content.
                       type: string
                     hash:
-                      description: hash is that of the release.
+                      description: hash of the release.
                       type: string
                     images:
                       description: images of its containers on the clusters that were
@@ -4471,8 +4468,8 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: the name of a Space must have at most 45 characters, since names
-            of what it releases begin with it
+        - message: the name of a Space must have at most 45 characters, because it
+            prefixes the names of its Applications
           rule: size(self.metadata.name) <= 45
         - message: a Space cannot take changes from itself
           rule: '!has(self.spec.upstream) || self.spec.upstream != self.metadata.name'
@@ -4724,7 +4721,7 @@ spec:
                     progressDeadlineSeconds:
                       description: |-
                         progressDeadlineSeconds is the time for the component to become healthy on a cluster, before it counts as failed there. Default
-                        600. A progressDeadline of the rolloutStrategy comes first.
+                        600. A progressDeadline of the rolloutStrategy wins.
                       format: int32
                       maximum: 604800
                       minimum: 1
@@ -4978,8 +4975,8 @@ spec:
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       type: string
                     namespace:
-                      description: namespace on the hub. Defaults to that of the object
-                        that has this entry.
+                      description: namespace on the hub. Defaults to the dependent's
+                        namespace.
                       maxLength: 63
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       type: string
@@ -5677,8 +5674,8 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   namespace:
-                    description: namespace of these Applications. Another one than
-                      its own is allowed only if they belong to the same Space.
+                    description: namespace of these Applications. A different namespace
+                      is allowed only if they belong to the same Space.
                     maxLength: 63
                     type: string
                   successors:
@@ -5969,11 +5966,11 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               deliveries:
-                description: deliveries is what each cluster has been given. Like
-                  the counts, it is updated at most once a second.
+                description: deliveries summarizes each cluster's content. Like the
+                  counts, it is updated at most once a second.
                 properties:
                   clusters:
-                    description: clusters that have anything of the Application, sorted
+                    description: clusters that have any of its Components, sorted
                       by name.
                     items:
                       type: string
@@ -6006,8 +6003,8 @@ spec:
                           type: boolean
                         digest:
                           description: digest of its content on all of these clusters.
-                            wheel diff checks against it what it rebuilds from the
-                            stored revision.
+                            wheel diff uses it to verify content rebuilt from the
+                            revision.
                           type: string
                         fullName:
                           description: fullName is the name of the Component on the
@@ -6878,7 +6875,7 @@ spec:
           status:
             default:
               observedGeneration: -1
-            description: WorkflowRequestStatus is what the clusters have done.
+            description: WorkflowRequestStatus holds the per-cluster results.
             properties:
               completionTime:
                 description: completionTime is when the request ended. The hub deletes
@@ -7171,7 +7168,7 @@ spec:
                 - digests
                 type: object
               renderStatus:
-                description: renderStatus is of the rendering that made the files.
+                description: renderStatus is the result of rendering the files.
                 properties:
                   error:
                     description: error is why the package could not be rendered.
@@ -7181,7 +7178,7 @@ spec:
                       failed.
                     properties:
                       exitCode:
-                        description: exitCode is 0 where every function succeeded.
+                        description: exitCode is 0 if every function succeeded.
                         format: int32
                         type: integer
                       items:
@@ -7342,11 +7339,11 @@ spec:
             description: PackageRevisionSpec is the desired state of a PackageRevision.
             properties:
               approval:
-                description: approval names who approves what. It is set together
-                  with the lifecycle Published.
+                description: approval records the review. It is set together with
+                  the lifecycle Published.
                 properties:
                   by:
-                    description: by is the user name of the person who approves.
+                    description: by is the approving user.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -7362,7 +7359,7 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   resources:
-                    description: resources is status.resources as the person saw it.
+                    description: resources is the reviewed status.resources.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -7448,8 +7445,8 @@ spec:
                     and '-', with '/' between folders
                   rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(/[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
               proposedBy:
-                description: proposedBy is the user name of the person who proposes
-                  the revision. It is set together with the lifecycle Proposed.
+                description: proposedBy is the user who proposes the revision. It
+                  is set together with the lifecycle Proposed.
                 maxLength: 253
                 type: string
               repository:
@@ -7464,18 +7461,19 @@ spec:
                 maxLength: 253
                 type: string
               tasks:
-                description: tasks make the contents, in order. The first one is init,
-                  clone, edit or upgrade. Tasks that have run stay as they are.
+                description: |-
+                  tasks build the contents, in order. The first one is init, clone, edit or upgrade. Tasks that have run are
+                  immutable.
                 items:
-                  description: Task is one step in the making of a package revision.
-                    Tasks run in order, each once. The first error ends the run.
+                  description: Task is one step in building a package revision. Tasks
+                    run in order, each once. The first error stops the run.
                   properties:
                     clone:
-                      description: clone copies a package, and notes where it came
-                        from so that it can be upgraded.
+                      description: clone copies a package, and records its upstream
+                        for later upgrades.
                       properties:
                         upstreamRef:
-                          description: upstreamRef is where the package is.
+                          description: upstreamRef is the package to copy.
                           properties:
                             git:
                               description: git is a folder in a git repository.
@@ -7528,8 +7526,8 @@ spec:
                       - upstreamRef
                       type: object
                     edit:
-                      description: edit begins a new revision with the contents of
-                        another one of the same package.
+                      description: edit starts a new revision from another revision
+                        of the same package.
                       properties:
                         sourceRef:
                           description: sourceRef is a published revision of the same
@@ -7546,7 +7544,7 @@ spec:
                       - sourceRef
                       type: object
                     init:
-                      description: init makes a new package.
+                      description: init creates a package.
                       properties:
                         description:
                           description: description is one or two sentences on what
@@ -7578,12 +7576,12 @@ spec:
                       - render
                       type: string
                     upgrade:
-                      description: upgrade merges what changed upstream into a revision.
+                      description: upgrade merges upstream changes into a revision.
                       properties:
                         conflict:
                           default: fail
                           description: |-
-                            conflict is what to do where both sides changed the same value: fail lists the conflicts and changes nothing, ours keeps the
+                            conflict is what to do if both sides changed the same value: fail lists the conflicts and changes nothing, ours keeps the
                             local values, theirs takes those of the new upstream.
                           enum:
                           - fail
@@ -7623,9 +7621,9 @@ spec:
                           - name
                           type: object
                         resolve:
-                          description: resolve decides single conflicts.
+                          description: resolve sets per-conflict sides.
                           items:
-                            description: ConflictResolution decides one conflict.
+                            description: ConflictResolution resolves a conflict.
                             properties:
                               file:
                                 description: file and path as in the conflict.
@@ -7634,7 +7632,7 @@ spec:
                                 type: string
                               resource:
                                 description: resource as in the conflict. It can be
-                                  left out where the file has one resource.
+                                  omitted if the file has one resource.
                                 type: string
                               take:
                                 allOf:
@@ -7646,7 +7644,7 @@ spec:
                                   - ours
                                   - theirs
                                 description: take is ours for the local value, or
-                                  theirs for that of the new upstream.
+                                  theirs for the new upstream's.
                                 type: string
                             required:
                             - file
@@ -7657,8 +7655,8 @@ spec:
                           x-kubernetes-list-type: atomic
                         strategy:
                           description: |-
-                            strategy is how local changes and those of the new upstream come together. Defaults to upstream.updateStrategy of the local Kptfile,
-                            or else resource-merge.
+                            strategy selects how local and upstream changes are merged. Defaults to upstream.updateStrategy of the local
+                            Kptfile, or else resource-merge.
                           enum:
                           - resource-merge
                           - fast-forward
@@ -7774,8 +7772,8 @@ spec:
               conflicts:
                 description: conflicts of the last upgrade, at most 50.
                 items:
-                  description: Conflict is a value that both sides of an upgrade changed,
-                    and not to the same.
+                  description: Conflict is a value that the two sides of an upgrade
+                    changed differently.
                   properties:
                     base:
                       description: |-
@@ -7789,12 +7787,12 @@ spec:
                       type: string
                     path:
                       description: |-
-                        path of the field, such as spec.template.spec.containers[name=web].image. It is empty where the conflict is about the whole
+                        path of the field, such as spec.template.spec.containers[name=web].image. It is empty if the conflict is about the whole
                         resource.
                       type: string
                     resource:
                       description: resource is the kind and name of the object. It
-                        is empty where the conflict is about a whole file.
+                        is empty if the conflict is about a whole file.
                       type: string
                     theirs:
                       type: string
@@ -7810,10 +7808,10 @@ spec:
                 format: int32
                 type: integer
               history:
-                description: history lists the contents that the draft has and had,
-                  the newest first.
+                description: history lists the draft's current and earlier contents,
+                  newest first.
                 items:
-                  description: Change is one state that the contents of a draft had.
+                  description: Change is one version of a draft's contents.
                   properties:
                     cause:
                       description: cause is the type of the last task that made them,
@@ -7833,12 +7831,12 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               invalid:
-                description: invalid names an object that an API server would refuse,
-                  with its file and line. The revision cannot be proposed as long
-                  as there is one.
+                description: invalid names an object that an API server would reject,
+                  with its file and line. The revision cannot be proposed while it
+                  is set.
                 type: string
               lifecycle:
-                description: lifecycle that the revision has.
+                description: lifecycle is the current state.
                 enum:
                 - Draft
                 - Proposed
@@ -7862,12 +7860,11 @@ spec:
                 description: publishedBy is the user who approved the revision.
                 type: string
               pushed:
-                description: pushed is the spec.resources that the contents were made
-                  from last.
+                description: pushed is the last spec.resources that was applied.
                 type: string
               renderStatus:
-                description: renderStatus has the functions that failed. The results
-                  of all are in the PackageRevisionResources.
+                description: renderStatus has the functions that failed. All results
+                  are in the PackageRevisionResources.
                 properties:
                   error:
                     description: error is why the package could not be rendered.
@@ -7877,7 +7874,7 @@ spec:
                       failed.
                     properties:
                       exitCode:
-                        description: exitCode is 0 where every function succeeded.
+                        description: exitCode is 0 if every function succeeded.
                         format: int32
                         type: integer
                       items:
@@ -7990,7 +7987,7 @@ spec:
                 - type
                 type: object
               taskHash:
-                description: taskHash is of the tasks that have run.
+                description: taskHash covers the completed tasks.
                 type: string
               tasks:
                 description: tasks is how many have run.
@@ -8006,15 +8003,15 @@ spec:
                 x-kubernetes-list-type: atomic
               unusable:
                 description: |-
-                  unusable is why the contents cannot be used as they are, such as by the Space whose package this is. The revision cannot be proposed as long as
-                  there is a reason.
+                  unusable explains why the contents cannot be used, for example by the package's Space. The revision cannot be
+                  proposed while it is set.
                 type: string
               upstream:
                 description: upstream is the PackageRevision that the package was
                   cloned from or last upgraded to.
                 type: string
               upstreamLock:
-                description: upstreamLock is where that is in git.
+                description: upstreamLock is its location in git.
                 properties:
                   git:
                     description: GitLock is the commit that a package was read from
@@ -8115,8 +8112,8 @@ spec:
             properties:
               approvalPolicy:
                 default: Anyone
-                description: approvalPolicy is who may approve what is proposed here,
-                  among those with permission to approve.
+                description: approvalPolicy restricts which users with the approve
+                  permission may approve a revision.
                 enum:
                 - Anyone
                 - SecondPerson
@@ -8131,7 +8128,7 @@ spec:
                   is for.
                 type: string
               git:
-                description: git is the repository of type git.
+                description: git is required for the type git.
                 properties:
                   branch:
                     default: main
@@ -8169,17 +8166,15 @@ spec:
                 type: object
               type:
                 default: cluster
-                description: type is git where published revisions are read from and
-                  written to a git repository, and cluster where they are kept in
-                  the hub.
+                description: type is git to read and write published revisions in
+                  a git repository, or cluster to store them on the hub.
                 enum:
                 - cluster
                 - git
                 type: string
             type: object
             x-kubernetes-validations:
-            - message: a repository of type git, and only such a one, has the field
-                git
+            - message: the field git must be set if and only if the type is git
               rule: (has(self.type) && self.type == 'git') == has(self.git)
             - message: 'type, git.repo and git.directory cannot change: create another
                 Repository'
@@ -8268,7 +8263,7 @@ spec:
         type: object
         x-kubernetes-validations:
         - message: the name of a Repository must have at most 63 characters and no
-            dots, since names of what it holds begin with it and a dot
+            dots, because it prefixes the names of its revisions
           rule: size(self.metadata.name) <= 63 && !self.metadata.name.contains('.')
     served: true
     storage: true

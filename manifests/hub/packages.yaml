@@ -19,7 +19,7 @@ spec:
       expression: "request.operation == 'CREATE' ? '' : request.operation == 'DELETE' ? oldObject.?status.?lifecycle.orValue('Draft') : oldObject.spec.lifecycle"
     - name: wanted
       expression: "request.operation == 'DELETE' ? 'deleted' : object.spec.lifecycle"
-    # Everything in a namespace that is being deleted goes.
+    # Anything can be deleted in a terminating namespace.
     - name: leaves
       expression: "request.operation == 'DELETE' && has(namespaceObject.metadata.deletionTimestamp)"
     - name: proposes
@@ -53,7 +53,7 @@ spec:
     - expression: "variables.wanted != 'deleted' || variables.leaves || oldObject.?status.?downstreams.orValue(0) == 0"
       reason: Forbidden
       messageExpression: "'it cannot be deleted, since ' + string(oldObject.status.downstreams) + ' other revisions have it as their upstream: upgrade or delete those first'"
-    # Spaces deliver the newest revision that there is.
+    # Spaces deliver the newest existing revision.
     - expression: >-
         variables.was != 'DeletionProposed' || variables.wanted != 'deleted' || variables.leaves || authorizer.group('package.wheelwright.dev')
         .resource('packagerevisions').subresource('approval').namespace(request.namespace).name(request.name).check('update').allowed()
@@ -153,7 +153,7 @@ spec:
     parameterNotFoundAction: Allow
   validationActions: [Deny]
 ---
-# What an approval names cannot be replaced: clients write contents under names of their own.
+# Approved contents cannot be replaced, because clients and the hub use separate names.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

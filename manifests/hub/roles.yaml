@@ -1,5 +1,5 @@
 # Generated from charts/wheelwright-hub by 'make generate'.
-# Roles for people. The chart binds none of them: see docs/security.md.
+# Roles for users. The chart binds none of them: see docs/security.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

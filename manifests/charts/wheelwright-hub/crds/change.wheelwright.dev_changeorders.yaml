@@ -40,7 +40,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: ChangeOrder brings one change from the base of a component to
+        description: ChangeOrder promotes a change from the base of a component to
           its variants, in the stages of a ChangeWorkflow.
         properties:
           apiVersion:
@@ -64,8 +64,8 @@ spec:
             description: ChangeOrderSpec describes a change and how far it may go.
             properties:
               author:
-                description: author is the user name of the person who creates the
-                  order. Approvals of the author do not count.
+                description: author is the user who creates the order. The author's
+                  approvals do not count.
                 maxLength: 253
                 minLength: 1
                 type: string
@@ -74,19 +74,18 @@ spec:
                   for a new revision, or to roll back a stage. Only the hub sets it.'
                 type: boolean
               decisions:
-                description: decisions of people, in the order in which they were
-                  made.
+                description: decisions by users, oldest first.
                 items:
-                  description: Decision is what a person has decided. Decisions are
-                    never changed or removed.
+                  description: Decision is a user's action on an order. It cannot
+                    be changed or removed.
                   properties:
                     by:
-                      description: by is the user name of the person.
+                      description: by is the user who decided.
                       maxLength: 253
                       minLength: 1
                       type: string
                     contents:
-                      description: contents is status.contents as the person saw it.
+                      description: contents is the reviewed status.contents.
                       maxLength: 253
                       type: string
                     number:
@@ -103,7 +102,7 @@ spec:
                       maxLength: 63
                       type: string
                     type:
-                      description: DecisionType is what a person decides about a ChangeOrder.
+                      description: DecisionType is the type of a Decision.
                       enum:
                       - Approve
                       - Reject
@@ -134,11 +133,11 @@ spec:
                 - message: a decision cannot be removed
                   rule: oldSelf.all(o, self.exists(n, n.number == o.number))
               description:
-                description: description of the change for people.
+                description: description of the change.
                 maxLength: 1000
                 type: string
               fast:
-                description: fast leaves out the soaks of an order that reverts another
+                description: fast skips the soaks of an order that reverts another
                   one.
                 type: boolean
               forcedStages:
@@ -167,8 +166,8 @@ spec:
                 maxLength: 253
                 type: string
               paused:
-                description: paused keeps the change where it is, also on the clusters
-                  that have not received it yet.
+                description: paused stops the promotion, and the rollout to clusters
+                  that lack the change.
                 type: boolean
               promoteTo:
                 description: promoteTo is the last stage that the change may enter.
@@ -176,7 +175,7 @@ spec:
                 maxLength: 63
                 type: string
               promotedBy:
-                description: promotedBy is the user name of the person who set promoteTo.
+                description: promotedBy is the user who set promoteTo.
                 maxLength: 253
                 type: string
               reverts:
@@ -190,12 +189,12 @@ spec:
                 minLength: 1
                 type: string
               workflow:
-                description: workflow that the change follows. The order keeps it
-                  as it is when the order is created.
+                description: workflow that the change follows. It is pinned when the
+                  order is created.
                 properties:
                   name:
-                    description: name of the document. It can be left out where the
-                      package has only one.
+                    description: name of the document. It can be omitted if the package
+                      has only one.
                     maxLength: 253
                     type: string
                   space:
@@ -213,7 +212,7 @@ spec:
             - workflow
             type: object
             x-kubernetes-validations:
-            - message: 'what a ChangeOrder carries, and where, cannot change: create
+            - message: 'the revision and scope of a ChangeOrder cannot change: create
                 another one'
               rule: self.space == oldSelf.space && self.workflow == oldSelf.workflow
                 && self.author == oldSelf.author && has(self.packageRevision) == has(oldSelf.packageRevision)
@@ -235,8 +234,8 @@ spec:
             description: ChangeOrderStatus is the observed state of a ChangeOrder.
             properties:
               conditions:
-                description: conditions have Ready, which is True when the order is
-                  complete. Its message says in a sentence what it waits for.
+                description: conditions has Ready, which is True when the order is
+                  complete. Its message explains what the order waits for.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -313,7 +312,7 @@ spec:
                     message:
                       type: string
                     packageRevision:
-                      description: packageRevision to look at, if the change could
+                      description: packageRevision to inspect, if the change could
                         not be merged.
                       type: string
                     reason:
@@ -334,7 +333,7 @@ spec:
                 description: measurements of the checks at the gate that the order
                   is at, and of checks that failed.
                 items:
-                  description: Measurement sums up what one check has measured for
+                  description: Measurement summarizes the results of one check for
                     one Space.
                   properties:
                     check:
@@ -424,15 +423,15 @@ spec:
                 format: int64
                 type: integer
               packageRevision:
-                description: packageRevision is the PackageRevision that is carried,
+                description: packageRevision is the PackageRevision being promoted,
                   revisionNumber its number, and contents the name of its files.
                 type: string
               packageRevisionUID:
                 description: packageRevisionUID is the UID of that PackageRevision.
-                  Another one can have its name and number later.
+                  Its name and number can be reused.
                 type: string
               phase:
-                description: ChangeOrderPhase sums up where an order is.
+                description: ChangeOrderPhase is the phase of an order.
                 type: string
               revisionNumber:
                 format: int64
@@ -440,16 +439,16 @@ spec:
               stages:
                 description: stages in the order in which they get the change.
                 items:
-                  description: StageStatus is where a stage is.
+                  description: StageStatus is a stage's state.
                   properties:
                     begun:
-                      description: begun is when the first Space of the stage began
-                        to take the change.
+                      description: begun is when promotion to the stage's first Space
+                        started.
                       format: date-time
                       type: string
                     clusters:
-                      description: clusters of these Spaces, those without the change
-                        among the waiting.
+                      description: clusters of these Spaces. Any without the change
+                        count as waiting.
                       properties:
                         desired:
                           description: desired is how many clusters are selected.
@@ -481,8 +480,8 @@ spec:
                       format: int32
                       type: integer
                     joined:
-                      description: joined Spaces came later, and left ones are not
-                        in the stage any more.
+                      description: joined lists Spaces added to the stage later, and
+                        left those removed.
                       items:
                         type: string
                       type: array
@@ -494,8 +493,8 @@ spec:
                       x-kubernetes-list-type: atomic
                     members:
                       description: |-
-                        members is how many Spaces are in the stage now. Of those, taken have the change, released deliver it, healthy are proven to be healthy with
-                        it, and failed are not healthy with it, or cannot take it.
+                        members counts the stage's current Spaces. Of those, taken have the change, released deliver it, healthy are
+                        verified healthy with it, and failed are unhealthy or cannot merge it.
                       format: int32
                       type: integer
                     message:
@@ -541,7 +540,7 @@ spec:
                       that it was read from.
                     type: string
                   final:
-                    description: WorkflowFinal says when a change is complete.
+                    description: WorkflowFinal defines when a change is complete.
                     properties:
                       checks:
                         description: checks are Prometheus queries about the Spaces
@@ -600,8 +599,8 @@ spec:
                         description: prerequisites of the Spaces in the last stage.
                         items:
                           description: |-
-                            Prerequisite is what must hold of every Space of a stage before the next stage can begin. That these Spaces have the change is always
-                            required.
+                            Prerequisite is a condition that every Space of a stage must meet before the next stage starts. Having the change is
+                            always required.
                           type: string
                         type: array
                         x-kubernetes-list-type: atomic
@@ -622,14 +621,14 @@ spec:
                         at the same time.
                       properties:
                         approvals:
-                          description: approvals is how many people must approve that
-                            the stage begins.
+                          description: approvals is how many users must approve the
+                            stage.
                           format: int32
                           type: integer
                         checks:
-                          description: checks are Prometheus queries about the Spaces
-                            of the stage before, which must stay within thresholds
-                            during the soak.
+                          description: |-
+                            checks are Prometheus queries about the previous stage's Spaces, which must stay within thresholds during the
+                            soak.
                           items:
                             description: Check is a Prometheus query that must stay
                               within thresholds during a soak. It is measured for
@@ -702,8 +701,9 @@ spec:
                           type: string
                         onFailure:
                           description: |-
-                            onFailure is Stop or Rollback. Defaults to Stop. Rollback applies when the stage's Spaces are unhealthy with the change or fail a check,
-                            and to the stage before when one of this stage's checks fails. The stage must then be healthy before the order goes on.
+                            onFailure is Stop or Rollback. Defaults to Stop. Rollback applies if the stage's Spaces are unhealthy with the
+                            change or fail a check, and to the previous stage if one of this stage's checks fails. The stage must then be
+                            healthy before the order continues.
                           type: string
                         overrides:
                           description: overrides are added to those of the base in
@@ -1017,17 +1017,17 @@ spec:
                           pattern: ^[^/]
                           type: string
                         prerequisites:
-                          description: prerequisites for entering the stage, of the
-                            Spaces in the stage before it.
+                          description: prerequisites that the previous stage's Spaces
+                            must meet.
                           items:
                             description: |-
-                              Prerequisite is what must hold of every Space of a stage before the next stage can begin. That these Spaces have the change is always
-                              required.
+                              Prerequisite is a condition that every Space of a stage must meet before the next stage starts. Having the change is
+                              always required.
                             type: string
                           type: array
                           x-kubernetes-list-type: atomic
                         soak:
-                          description: soak is how long the Spaces of the stage before
+                          description: soak is how long the previous stage's Spaces
                             must have been healthy.
                           type: string
                         target:
@@ -1104,8 +1104,8 @@ spec:
                               - name
                               type: object
                             rolloutStrategy:
-                              description: rolloutStrategy is that of the target of
-                                a Space. It is validated when the hub writes the variant.
+                              description: rolloutStrategy is as in a Space's target.
+                                It is validated when the hub writes the variant.
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                           type: object
@@ -1146,8 +1146,8 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: the name of a ChangeOrder must have at most 50 characters, since
-            names of what it makes begin with it
+        - message: the name of a ChangeOrder must have at most 50 characters, because
+            it prefixes the names of generated objects
           rule: size(self.metadata.name) <= 50
     selectableFields:
     - jsonPath: .status.phase

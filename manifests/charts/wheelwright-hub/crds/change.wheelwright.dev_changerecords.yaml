@@ -59,22 +59,21 @@ spec:
           metadata:
             type: object
           spec:
-            description: ChangeRecordSpec is one thing that happened to a ChangeOrder,
-              or to a gated Space without one.
+            description: ChangeRecordSpec is an event of a ChangeOrder, or of a gated
+              Space without an order.
             properties:
               by:
-                description: by is who caused it.
+                description: by is the acting user.
                 type: string
               contents:
-                description: contents is the name of the files that the order carries,
-                  and workflowHash the hash of the workflow.
+                description: contents is the name of the order's files, and workflowHash
+                  the hash of the workflow.
                 type: string
               evidence:
                 description: evidence is the state of the Spaces of the previous stage
                   at that moment.
                 items:
-                  description: RecordedSpace is how a Space stood at the time of a
-                    record.
+                  description: RecordedSpace is a Space's state at the time of a record.
                   properties:
                     contents:
                       type: string
@@ -99,9 +98,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               measurements:
-                description: measurements of the checks that it rests on.
+                description: measurements of the supporting checks.
                 items:
-                  description: Measurement sums up what one check has measured for
+                  description: Measurement summarizes the results of one check for
                     one Space.
                   properties:
                     check:
@@ -187,10 +186,9 @@ spec:
               orderUID:
                 type: string
               spaces:
-                description: spaces that it is about.
+                description: spaces that it affects.
                 items:
-                  description: RecordedSpace is how a Space stood at the time of a
-                    record.
+                  description: RecordedSpace is a Space's state at the time of a record.
                   properties:
                     contents:
                       type: string
@@ -221,7 +219,7 @@ spec:
                 format: date-time
                 type: string
               type:
-                description: RecordType is what a ChangeRecord tells of.
+                description: RecordType is the type of a ChangeRecord.
                 type: string
               workflowHash:
                 type: string

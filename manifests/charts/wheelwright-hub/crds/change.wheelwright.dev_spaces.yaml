@@ -95,8 +95,8 @@ spec:
                       Space's own.
                     properties:
                       name:
-                        description: name of the document. It can be left out where
-                          the package has only one.
+                        description: name of the document. It can be omitted if the
+                          package has only one.
                         maxLength: 253
                         type: string
                       space:
@@ -152,8 +152,8 @@ spec:
                 - id
                 x-kubernetes-list-type: map
               deletionProtection:
-                description: deletionProtection is that of the released Applications
-                  that do not set it. Defaults to the hub's setting.
+                description: deletionProtection is the default for released Applications.
+                  Defaults to the hub's setting.
                 type: boolean
               dependsOn:
                 description: |-
@@ -183,8 +183,8 @@ spec:
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       type: string
                     namespace:
-                      description: namespace on the hub. Defaults to that of the object
-                        that has this entry.
+                      description: namespace on the hub. Defaults to the dependent's
+                        namespace.
                       maxLength: 63
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       type: string
@@ -320,15 +320,15 @@ spec:
                             type: array
                             x-kubernetes-list-type: atomic
                           namePrefix:
-                            description: namePrefix replaces that of the kustomization.
+                            description: namePrefix overrides the kustomization's.
                             maxLength: 200
                             type: string
                           nameSuffix:
-                            description: nameSuffix replaces that of the kustomization.
+                            description: nameSuffix overrides the kustomization's.
                             maxLength: 200
                             type: string
                           namespace:
-                            description: namespace replaces that of all objects.
+                            description: namespace is set on all objects.
                             maxLength: 63
                             type: string
                           patches:
@@ -1166,8 +1166,7 @@ spec:
                 anyOf:
                 - type: integer
                 - type: string
-                description: removalLimit is that of the released Applications that
-                  do not set it.
+                description: removalLimit is the default for released Applications.
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
                 - message: removalLimit must be a number of clusters, or a percentage
@@ -1212,7 +1211,7 @@ spec:
                 x-kubernetes-list-type: map
               serviceAccountName:
                 description: |-
-                  serviceAccountName is that of the Applications that are released. With target.hub, it is the account in this namespace that applies
+                  serviceAccountName is set on the released Applications. With target.hub, it is the account in this namespace that applies
                   the objects, and you must be allowed to impersonate it.
                 maxLength: 253
                 type: string
@@ -1578,7 +1577,7 @@ spec:
                   packages.
                 properties:
                   final:
-                    description: final says when a change is complete.
+                    description: final defines when a change is complete.
                     properties:
                       checks:
                         description: checks are Prometheus queries about the Spaces
@@ -1637,8 +1636,8 @@ spec:
                         description: prerequisites of the Spaces in the last stage.
                         items:
                           description: |-
-                            Prerequisite is what must hold of every Space of a stage before the next stage can begin. That these Spaces have the change is always
-                            required.
+                            Prerequisite is a condition that every Space of a stage must meet before the next stage starts. Having the change is
+                            always required.
                           type: string
                         type: array
                         x-kubernetes-list-type: atomic
@@ -1655,14 +1654,14 @@ spec:
                         at the same time.
                       properties:
                         approvals:
-                          description: approvals is how many people must approve that
-                            the stage begins.
+                          description: approvals is how many users must approve the
+                            stage.
                           format: int32
                           type: integer
                         checks:
-                          description: checks are Prometheus queries about the Spaces
-                            of the stage before, which must stay within thresholds
-                            during the soak.
+                          description: |-
+                            checks are Prometheus queries about the previous stage's Spaces, which must stay within thresholds during the
+                            soak.
                           items:
                             description: Check is a Prometheus query that must stay
                               within thresholds during a soak. It is measured for
@@ -1735,8 +1734,9 @@ spec:
                           type: string
                         onFailure:
                           description: |-
-                            onFailure is Stop or Rollback. Defaults to Stop. Rollback applies when the stage's Spaces are unhealthy with the change or fail a check,
-                            and to the stage before when one of this stage's checks fails. The stage must then be healthy before the order goes on.
+                            onFailure is Stop or Rollback. Defaults to Stop. Rollback applies if the stage's Spaces are unhealthy with the
+                            change or fail a check, and to the previous stage if one of this stage's checks fails. The stage must then be
+                            healthy before the order continues.
                           type: string
                         overrides:
                           description: overrides are added to those of the base in
@@ -2050,17 +2050,17 @@ spec:
                           pattern: ^[^/]
                           type: string
                         prerequisites:
-                          description: prerequisites for entering the stage, of the
-                            Spaces in the stage before it.
+                          description: prerequisites that the previous stage's Spaces
+                            must meet.
                           items:
                             description: |-
-                              Prerequisite is what must hold of every Space of a stage before the next stage can begin. That these Spaces have the change is always
-                              required.
+                              Prerequisite is a condition that every Space of a stage must meet before the next stage starts. Having the change is
+                              always required.
                             type: string
                           type: array
                           x-kubernetes-list-type: atomic
                         soak:
-                          description: soak is how long the Spaces of the stage before
+                          description: soak is how long the previous stage's Spaces
                             must have been healthy.
                           type: string
                         target:
@@ -2137,8 +2137,8 @@ spec:
                               - name
                               type: object
                             rolloutStrategy:
-                              description: rolloutStrategy is that of the target of
-                                a Space. It is validated when the hub writes the variant.
+                              description: rolloutStrategy is as in a Space's target.
+                                It is validated when the hub writes the variant.
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                           type: object
@@ -2209,8 +2209,8 @@ spec:
                 description: automaticOrders is the state of spec.automaticOrders.
                 properties:
                   comparison:
-                    description: comparison says whether the newest revision undoes
-                      the change of the running order.
+                    description: comparison shows if the newest revision undoes the
+                      change of the running order.
                     properties:
                       orderUID:
                         description: orderUID is the UID of the order. It is empty
@@ -2266,7 +2266,7 @@ spec:
                 type: boolean
               closedWindows:
                 description: closedWindows hold the Space until they open, even if
-                  its labels change. The hub notes them under an enforced workflow.
+                  its labels change. The hub sets them under an enforced workflow.
                 items:
                   description: ClosedWindow is a ChangeWindow that selected a Space
                     while it was closed.
@@ -2274,8 +2274,8 @@ spec:
                     name:
                       type: string
                     whereSpace:
-                      description: whereSpace is the selector that it had. If that
-                        is edited, the Space is selected anew.
+                      description: whereSpace is its selector at that time. An edit
+                        reevaluates the selection.
                       type: string
                   required:
                   - name
@@ -2385,9 +2385,10 @@ spec:
                 type: object
               conditions:
                 description: |-
-                  conditions are Ready, Removing while clusters are about to lose workloads, and of the release: Synced if it is on all clusters, Succeeded if it has been healthy on all of them, and Healthy if it
-                  is so now. The last transition time tells since when. SourceReady is present with spec.git or spec.cloneUpstream, and VariantsReady if
-                  stages have targets.
+                  conditions are Ready, and Removing while clusters are about to lose workloads. The release is Synced if it is on
+                  all clusters, Succeeded if it has been healthy on all of them, and Healthy if it is now; see lastTransitionTime
+                  for since when. SourceReady is present with spec.git or spec.cloneUpstream, and VariantsReady if stages have
+                  targets.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -2473,8 +2474,8 @@ spec:
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       type: string
                     namespace:
-                      description: namespace on the hub. Defaults to that of the object
-                        that has this entry.
+                      description: namespace on the hub. Defaults to the dependent's
+                        namespace.
                       maxLength: 63
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       type: string
@@ -2646,14 +2647,13 @@ spec:
                 format: date-time
                 type: string
               objects:
-                description: objects that it consists of.
+                description: objects of the release.
                 items:
                   description: ReleasedObject is an object on the hub that a release
                     consists of.
                   properties:
                     generation:
-                      description: generation that the object had when the hub wrote
-                        it last.
+                      description: generation of the object after the hub's last write.
                       format: int64
                       type: integer
                     kind:
@@ -2798,7 +2798,7 @@ spec:
                       with its files, which never change.
                     type: string
                   generation:
-                    description: generation of the Space that it was made with.
+                    description: generation of the Space at release time.
                     format: int64
                     type: integer
                   hash:
@@ -2813,8 +2813,8 @@ spec:
                     description: packageRevision is its name.
                     type: string
                   paused:
-                    description: 'paused: clusters that do not have it yet do not
-                      get it for now.'
+                    description: paused is true while the rollout to more clusters
+                      is on hold.
                     type: boolean
                   restores:
                     description: restores is the number of the earlier revision whose
@@ -2834,8 +2834,8 @@ spec:
                     format: date-time
                     type: string
                   uid:
-                    description: uid of the PackageRevision. Another one can have
-                      its name and number later.
+                    description: uid of the PackageRevision. Its name and number can
+                      be reused.
                     type: string
                   unchangedSince:
                     description: unchangedSince is the number of an earlier revision,
@@ -2858,8 +2858,8 @@ spec:
                   versions has the chart versions, commit and images of the release, followed by those of earlier releases that clusters may still
                   run. It has at most 8 entries.
                 items:
-                  description: 'ReleaseVersion describes a release in the terms of
-                    its authors. It is informational: the hub decides nothing by it.'
+                  description: ReleaseVersion describes a release by its charts, commit
+                    and images. It is only informational.
                   properties:
                     applications:
                       additionalProperties:
@@ -2870,7 +2870,7 @@ spec:
                       type: object
                     baseRevision:
                       description: |-
-                        baseRevision is the revision of the base Space that it was made from, which is the number that wheel deploy printed. It is absent
+                        baseRevision is the revision of the base Space that it derives from, which is the number that wheel deploy printed. It is absent
                         if that revision cannot be found.
                       format: int64
                       type: integer
@@ -2898,7 +2898,7 @@ spec:
                       description: commit is the git commit that introduced its content.
                       type: string
                     hash:
-                      description: hash is that of the release.
+                      description: hash of the release.
                       type: string
                     images:
                       description: images of its containers on the clusters that were
@@ -2933,8 +2933,8 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: the name of a Space must have at most 45 characters, since names
-            of what it releases begin with it
+        - message: the name of a Space must have at most 45 characters, because it
+            prefixes the names of its Applications
           rule: size(self.metadata.name) <= 45
         - message: a Space cannot take changes from itself
           rule: '!has(self.spec.upstream) || self.spec.upstream != self.metadata.name'

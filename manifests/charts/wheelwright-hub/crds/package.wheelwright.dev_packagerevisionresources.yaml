@@ -77,7 +77,7 @@ spec:
                 - digests
                 type: object
               renderStatus:
-                description: renderStatus is of the rendering that made the files.
+                description: renderStatus is the result of rendering the files.
                 properties:
                   error:
                     description: error is why the package could not be rendered.
@@ -87,7 +87,7 @@ spec:
                       failed.
                     properties:
                       exitCode:
-                        description: exitCode is 0 where every function succeeded.
+                        description: exitCode is 0 if every function succeeded.
                         format: int32
                         type: integer
                       items:

@@ -63,11 +63,11 @@ spec:
             description: PackageRevisionSpec is the desired state of a PackageRevision.
             properties:
               approval:
-                description: approval names who approves what. It is set together
-                  with the lifecycle Published.
+                description: approval records the review. It is set together with
+                  the lifecycle Published.
                 properties:
                   by:
-                    description: by is the user name of the person who approves.
+                    description: by is the approving user.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -83,7 +83,7 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   resources:
-                    description: resources is status.resources as the person saw it.
+                    description: resources is the reviewed status.resources.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -169,8 +169,8 @@ spec:
                     and '-', with '/' between folders
                   rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(/[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
               proposedBy:
-                description: proposedBy is the user name of the person who proposes
-                  the revision. It is set together with the lifecycle Proposed.
+                description: proposedBy is the user who proposes the revision. It
+                  is set together with the lifecycle Proposed.
                 maxLength: 253
                 type: string
               repository:
@@ -185,18 +185,19 @@ spec:
                 maxLength: 253
                 type: string
               tasks:
-                description: tasks make the contents, in order. The first one is init,
-                  clone, edit or upgrade. Tasks that have run stay as they are.
+                description: |-
+                  tasks build the contents, in order. The first one is init, clone, edit or upgrade. Tasks that have run are
+                  immutable.
                 items:
-                  description: Task is one step in the making of a package revision.
-                    Tasks run in order, each once. The first error ends the run.
+                  description: Task is one step in building a package revision. Tasks
+                    run in order, each once. The first error stops the run.
                   properties:
                     clone:
-                      description: clone copies a package, and notes where it came
-                        from so that it can be upgraded.
+                      description: clone copies a package, and records its upstream
+                        for later upgrades.
                       properties:
                         upstreamRef:
-                          description: upstreamRef is where the package is.
+                          description: upstreamRef is the package to copy.
                           properties:
                             git:
                               description: git is a folder in a git repository.
@@ -249,8 +250,8 @@ spec:
                       - upstreamRef
                       type: object
                     edit:
-                      description: edit begins a new revision with the contents of
-                        another one of the same package.
+                      description: edit starts a new revision from another revision
+                        of the same package.
                       properties:
                         sourceRef:
                           description: sourceRef is a published revision of the same
@@ -267,7 +268,7 @@ spec:
                       - sourceRef
                       type: object
                     init:
-                      description: init makes a new package.
+                      description: init creates a package.
                       properties:
                         description:
                           description: description is one or two sentences on what
@@ -299,12 +300,12 @@ spec:
                       - render
                       type: string
                     upgrade:
-                      description: upgrade merges what changed upstream into a revision.
+                      description: upgrade merges upstream changes into a revision.
                       properties:
                         conflict:
                           default: fail
                           description: |-
-                            conflict is what to do where both sides changed the same value: fail lists the conflicts and changes nothing, ours keeps the
+                            conflict is what to do if both sides changed the same value: fail lists the conflicts and changes nothing, ours keeps the
                             local values, theirs takes those of the new upstream.
                           enum:
                           - fail
@@ -344,9 +345,9 @@ spec:
                           - name
                           type: object
                         resolve:
-                          description: resolve decides single conflicts.
+                          description: resolve sets per-conflict sides.
                           items:
-                            description: ConflictResolution decides one conflict.
+                            description: ConflictResolution resolves a conflict.
                             properties:
                               file:
                                 description: file and path as in the conflict.
@@ -355,7 +356,7 @@ spec:
                                 type: string
                               resource:
                                 description: resource as in the conflict. It can be
-                                  left out where the file has one resource.
+                                  omitted if the file has one resource.
                                 type: string
                               take:
                                 allOf:
@@ -367,7 +368,7 @@ spec:
                                   - ours
                                   - theirs
                                 description: take is ours for the local value, or
-                                  theirs for that of the new upstream.
+                                  theirs for the new upstream's.
                                 type: string
                             required:
                             - file
@@ -378,8 +379,8 @@ spec:
                           x-kubernetes-list-type: atomic
                         strategy:
                           description: |-
-                            strategy is how local changes and those of the new upstream come together. Defaults to upstream.updateStrategy of the local Kptfile,
-                            or else resource-merge.
+                            strategy selects how local and upstream changes are merged. Defaults to upstream.updateStrategy of the local
+                            Kptfile, or else resource-merge.
                           enum:
                           - resource-merge
                           - fast-forward
@@ -495,8 +496,8 @@ spec:
               conflicts:
                 description: conflicts of the last upgrade, at most 50.
                 items:
-                  description: Conflict is a value that both sides of an upgrade changed,
-                    and not to the same.
+                  description: Conflict is a value that the two sides of an upgrade
+                    changed differently.
                   properties:
                     base:
                       description: |-
@@ -510,12 +511,12 @@ spec:
                       type: string
                     path:
                       description: |-
-                        path of the field, such as spec.template.spec.containers[name=web].image. It is empty where the conflict is about the whole
+                        path of the field, such as spec.template.spec.containers[name=web].image. It is empty if the conflict is about the whole
                         resource.
                       type: string
                     resource:
                       description: resource is the kind and name of the object. It
-                        is empty where the conflict is about a whole file.
+                        is empty if the conflict is about a whole file.
                       type: string
                     theirs:
                       type: string
@@ -531,10 +532,10 @@ spec:
                 format: int32
                 type: integer
               history:
-                description: history lists the contents that the draft has and had,
-                  the newest first.
+                description: history lists the draft's current and earlier contents,
+                  newest first.
                 items:
-                  description: Change is one state that the contents of a draft had.
+                  description: Change is one version of a draft's contents.
                   properties:
                     cause:
                       description: cause is the type of the last task that made them,
@@ -554,12 +555,12 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               invalid:
-                description: invalid names an object that an API server would refuse,
-                  with its file and line. The revision cannot be proposed as long
-                  as there is one.
+                description: invalid names an object that an API server would reject,
+                  with its file and line. The revision cannot be proposed while it
+                  is set.
                 type: string
               lifecycle:
-                description: lifecycle that the revision has.
+                description: lifecycle is the current state.
                 enum:
                 - Draft
                 - Proposed
@@ -583,12 +584,11 @@ spec:
                 description: publishedBy is the user who approved the revision.
                 type: string
               pushed:
-                description: pushed is the spec.resources that the contents were made
-                  from last.
+                description: pushed is the last spec.resources that was applied.
                 type: string
               renderStatus:
-                description: renderStatus has the functions that failed. The results
-                  of all are in the PackageRevisionResources.
+                description: renderStatus has the functions that failed. All results
+                  are in the PackageRevisionResources.
                 properties:
                   error:
                     description: error is why the package could not be rendered.
@@ -598,7 +598,7 @@ spec:
                       failed.
                     properties:
                       exitCode:
-                        description: exitCode is 0 where every function succeeded.
+                        description: exitCode is 0 if every function succeeded.
                         format: int32
                         type: integer
                       items:
@@ -711,7 +711,7 @@ spec:
                 - type
                 type: object
               taskHash:
-                description: taskHash is of the tasks that have run.
+                description: taskHash covers the completed tasks.
                 type: string
               tasks:
                 description: tasks is how many have run.
@@ -727,15 +727,15 @@ spec:
                 x-kubernetes-list-type: atomic
               unusable:
                 description: |-
-                  unusable is why the contents cannot be used as they are, such as by the Space whose package this is. The revision cannot be proposed as long as
-                  there is a reason.
+                  unusable explains why the contents cannot be used, for example by the package's Space. The revision cannot be
+                  proposed while it is set.
                 type: string
               upstream:
                 description: upstream is the PackageRevision that the package was
                   cloned from or last upgraded to.
                 type: string
               upstreamLock:
-                description: upstreamLock is where that is in git.
+                description: upstreamLock is its location in git.
                 properties:
                   git:
                     description: GitLock is the commit that a package was read from
