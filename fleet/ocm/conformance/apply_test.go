@@ -66,7 +66,7 @@ func recordMetadata(t *testing.T) {
 
 	hubHash := fmt.Sprintf("%x", sha256.Sum256([]byte(f.hubURL)))
 	record := f.awaitRecord(f.namespace, recorded("cm"))
-	if want := hubHash + "-a2"; record.Name != want {
+	if want := hubHash + "-record-metadata"; record.Name != want {
 		t.Errorf("name %s, want %s", record.Name, want)
 	}
 	if want := []string{"cluster.open-cluster-management.io/applied-manifest-work-cleanup"}; !slices.Equal(record.Finalizers, want) {
