@@ -56,8 +56,13 @@ const (
 // feedbackSynced is OCM's manifest condition about feedback; its API has no constant for it.
 const feedbackSynced = "StatusFeedbackSynced"
 
-// Feedback is the feedback that a work reports for the desired content.
-type Feedback struct {
+// Feedback is what a work's status reports about the desired content.
+type Feedback = Reading
+
+// Reading is the former name of Feedback. It remains the defined type, because released signatures of other packages name it.
+//
+// Deprecated: use Feedback.
+type Reading struct {
 	State State
 	// Reason is one of the constants above, or of package condition.
 	Reason string
@@ -304,8 +309,3 @@ func observedAt(c *metav1.Condition, generation int64) bool {
 func unknown(reason, message string) Feedback {
 	return Feedback{State: Unknown, Reason: reason, Message: message}
 }
-
-// Reading is the former name of Feedback.
-//
-// Deprecated: use Feedback.
-type Reading = Feedback
