@@ -168,7 +168,7 @@ func TestRetryFailedHook(t *testing.T) {
 	deployer.wheel(deploy+" --set text=first", 1, "is unchanged", "waits on "+prodCluster, "wheel rollout retry shop -n "+namespace)
 	viewer.wheel("why application shop", 1, "wheel rollout retry component/shop-chart -n "+namespace)
 	viewer.wheel("rollout retry shop", 1, `cannot create resource "workflowrequests"`)
-	deployer.wheel("rollout retry shop --clusters mars", 1, "is not deployed on mars")
+	deployer.wheel("rollout retry shop --clusters mars", 1, "is on mars")
 	deployer.wheel("rollout retry shop", 0, "shop-chart on "+prodCluster+": done")
 	deployer.wheel(deploy+" --set text=first", 0, "is unchanged", "healthy on 1 of 1")
 
