@@ -155,7 +155,7 @@ func treeSubjectCommand() *cobra.Command {
 			}
 		}
 		if index := slices.IndexFunc(o.clusters, func(cluster string) bool { return !shown[cluster] }); index >= 0 {
-			return fmt.Errorf("Space %s is not deployed on %s", target.Space().Name, o.clusters[index])
+			return fmt.Errorf("the Space %s is not deployed on %s", target.Space().Name, o.clusters[index])
 		}
 		return o.print(command, nodes[target.Space().Name])
 	})
